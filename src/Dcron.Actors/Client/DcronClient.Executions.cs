@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Actor;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
@@ -56,6 +57,32 @@ public sealed partial class DcronClient
         var ask = new ReadChart(from, to, step, job);
         if (projection is not null) ask = ask with { Except = (await projection.LatestAsync(cancel)).Unsettled(job, from, end, ReadChart.MaxExcept) };
         return (await AskHistoryAsync<ChartRead>(ask, cancel)).Chart;
+    }
+
+    public async Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    {
+        foreach (var history in peers.Histories())
+        {
+            if (await TryAskAsync<HistoryHealth>(history, AskHistoryHealth.Instance, cancel) is not { Summarizes: true }) continue;
+            try
+            {
+                ImmutableArray<JobSummary> jobs = [];
+                var ask = new ReadSummary(after, through, null);
+                while (await history.Ask<object>(ask, timeout, cancel) is SummaryRead read)
+                {
+                    jobs = jobs.AddRange(read.Jobs);
+                    if (read.Next is null) return jobs;
+                    ask = ask with { Behind = read.Next };
+                }
+            }
+            catch (AskTimeoutException)
+            {
+                // The other nodes read the same store, and would take as long.
+                break;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Whether more may belong to it than what is recorded.</summary>

@@ -74,6 +74,12 @@ public interface IDcronClient
     /// <exception cref="TooManyDueTimesException">There are more due times, or more that is recorded of them, than can be looked at.</exception>
     Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel);
 
+    /// <summary>
+    /// What the history has of all jobs after one instant and through another, in no particular order. It says nothing of open executions.
+    /// Null: no history can answer this now, so jobs have to be read one by one.
+    /// </summary>
+    Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
+
     /// <summary>Why a job ran at its due times, or did not, and why it would not now; null: no such job.</summary>
     /// <exception cref="TooManyDueTimesException">There are more due times than can be looked at.</exception>
     Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Definitions;
@@ -84,6 +85,9 @@ public sealed class HistoryActor : UntypedActor
             case ReadChart m: Read(async () => new ChartRead(await store.ChartAsync(m, stopping))); break;
             case FindExecution m: Read(async () => HistoryReplies.Of(await store.FindAsync(m.Id, stopping))); break;
             case ReadRange m: Read(async () => HistoryReplies.Of(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, stopping))); break;
+            case ReadSummary m when ForwardingRef.IsRemote(Sender) is var isRemote:
+                Read(async () => HistoryReplies.Of(m, await store.SummarizeAsync(m.After, m.Through, stopping), isRemote));
+                break;
             case DeleteHistory m: deletions.Add(m.Job, Sender); Work(); break;
             case TrimJobs m: trims.Review(m.Jobs); break;
             case AskHistoryHealth: Sender.Tell(Health()); break;
@@ -98,6 +102,7 @@ public sealed class HistoryActor : UntypedActor
     private HistoryHealth Health() => new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
     {
         Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true, LowSpace = store.LowSpace, CleanupFailure = cleanup.Warning,
+        Summarizes = true,
         Eviction = store.LastEviction is { } last && clock.GetUtcNow() - last.At < EvictionReportedFor ? last.Warning : "",
     };
 

@@ -1,7 +1,9 @@
+using System.Collections.Immutable;
 using System.Text;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
+using Dcron.Core.History;
 
 namespace Dcron.Actors.History;
 
@@ -31,6 +33,20 @@ internal static class HistoryReplies
             {
                 TooMuch = true,
             };
+    }
+
+    /// <summary>The summaries behind the cursor. For another node, only the first of them by name that fit.</summary>
+    public static SummaryRead Of(ReadSummary asked, ImmutableArray<JobSummary> all, bool isRemote)
+    {
+        var jobs = asked.Behind is { } behind ? all.RemoveAll(summary => summary.Job <= behind) : all;
+        if (!isRemote) return new SummaryRead(jobs, null);
+        var sized = jobs.OrderBy(summary => summary.Job).Select(summary => Sized(summary) is { Bytes: <= MessageSize.MaxBytes } whole
+            ? whole
+            : Sized(JobSummary.Omitted(summary.Job)));
+        var fit = MessageBudget.Take(sized, one => one.Bytes, MessageSize.MaxBytes);
+        return new SummaryRead([.. fit.Select(one => one.Summary)], fit.Length < jobs.Length ? fit[^1].Summary.Job : null);
+
+        static (JobSummary Summary, int Bytes) Sized(JobSummary summary) => (summary, MessageSize.Of(summary));
     }
 
     private static RecordedExecution Fit(RecordedExecution execution)

@@ -52,6 +52,9 @@ public interface IExecutionStore
     /// </summary>
     Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
 
+    /// <summary>The same range for all jobs that have anything in it, with successes reduced to their due times. In no particular order.</summary>
+    Task<ImmutableArray<JobSummary>> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
+
     /// <summary>
     /// Deletes records of jobs beyond the policy of each, oldest first, at most <paramref name="most"/> rows of each job and any number
     /// of packed ends; returns the jobs that have more to delete. Skips are kept by the same number and age as executions. How far was

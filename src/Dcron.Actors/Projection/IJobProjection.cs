@@ -12,4 +12,8 @@ public interface IJobProjection
     /// <summary>The latest picture, with all that was changed through this node before: where it has not heard of that yet, it waits a moment.</summary>
     /// <exception cref="SchedulerUnavailableException">No scheduler has told this node of its jobs since it started.</exception>
     Task<JobReadModel> FreshAsync(CancellationToken cancel);
+
+    /// <summary>The latest picture, with all that the scheduler knew before.</summary>
+    /// <inheritdoc cref="FreshAsync"/>
+    Task<JobReadModel> LatestAsync(CancellationToken cancel);
 }

@@ -68,8 +68,6 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         return Current;
     }
 
-    /// <summary>The latest picture, with all that the scheduler knew before.</summary>
-    /// <inheritdoc cref="FreshAsync"/>
     public Task<JobReadModel> LatestAsync(CancellationToken cancel)
     {
         NoteChange();

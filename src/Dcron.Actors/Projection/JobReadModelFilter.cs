@@ -18,6 +18,8 @@ public sealed class JobReadModelFilter(IJobProjection whole, Func<JobView, JobVi
 
     public async Task<JobReadModel> FreshAsync(CancellationToken cancel) => Of(await whole.FreshAsync(cancel));
 
+    public async Task<JobReadModel> LatestAsync(CancellationToken cancel) => Of(await whole.LatestAsync(cancel));
+
     private JobReadModel Of(JobReadModel picture) => pictures.GetValue(picture, all => all.Through(block => blocks.GetValue(block, Show), RemainsOf(all)));
 
     private JobRow[] Show(JobRow[] block) => [.. from row in block let job = show(row.Job) where job is not null select row with { Job = job }];

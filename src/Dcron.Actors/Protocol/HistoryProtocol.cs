@@ -38,6 +38,16 @@ public sealed record ReadRange(JobId Job, DateTimeOffset After, DateTimeOffset T
 
 public sealed record RangeRead(RecordedRange Range);
 
+/// <summary>
+/// Client to a history actor that <see cref="HistoryHealth.Summarizes"/>: the due times of all jobs after one instant and through another; answered by
+/// <see cref="SummaryRead"/> or <see cref="HistoryFailed"/>.
+/// </summary>
+/// <param name="Behind">As returned in <see cref="SummaryRead.Next"/>; null: from the first job.</param>
+public sealed record ReadSummary(DateTimeOffset After, DateTimeOffset Through, JobId? Behind);
+
+/// <param name="Next">Jobs whose names come after this one did not fit the message; null: there are none.</param>
+public sealed record SummaryRead(ImmutableArray<JobSummary> Jobs, JobId? Next);
+
 /// <summary>Client to a history actor: delete everything that is recorded of a job; answered by <see cref="HistoryDeleted"/> when it is gone, or by <see cref="HistoryFailed"/>.</summary>
 public sealed record DeleteHistory(JobId Job);
 
@@ -71,6 +81,9 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
 
     /// <summary>False: it is of a release that would not see packed ends.</summary>
     public bool ReadsPacks { get; init; }
+
+    /// <summary>False: it is of a release that does not know <see cref="ReadSummary"/>.</summary>
+    public bool Summarizes { get; init; }
 
     /// <summary>What this node removed for the store's size limit within the last day; empty: nothing.</summary>
     public string Eviction { get; init; } = "";

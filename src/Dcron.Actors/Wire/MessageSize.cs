@@ -2,6 +2,7 @@ using Dcron.Actors.Wire.Ends;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Dcron.Core.Updates;
@@ -50,6 +51,8 @@ internal static class MessageSize
     public static int Of(SkipRecord skip) => OfItem(skip.ToProto());
 
     public static int Of(RecordedExecution execution) => OfItem(execution.ToProto());
+
+    public static int Of(JobSummary summary) => OfItem(summary.ToProto());
 
     public static int Of(QueuedView queued) => OfItem(queued.ToProto());
 

@@ -60,6 +60,34 @@ internal static partial class WireMapper
     public static RangeRead ToCore(this Proto.RangeRead read) =>
         new(new RecordedRange(read.Executions.Read(ToCore), read.Skips.Read(ToCore), Instant(read.HasTrimmedThrough, read.TrimmedThrough)));
 
+    public static partial Proto.ReadSummary ToProto(this ReadSummary model);
+
+    public static ReadSummary ToCore(this Proto.ReadSummary query) =>
+        new(Instant(query.After), Instant(query.Through), query.HasBehind ? Job(query.Behind) : null);
+
+    public static Proto.SummaryRead ToProto(this SummaryRead read)
+    {
+        var proto = new Proto.SummaryRead { Jobs = { read.Jobs.Write(ToProto) } };
+        if (read.Next is { } next) proto.Next = next.Value;
+        return proto;
+    }
+
+    public static SummaryRead ToCore(this Proto.SummaryRead read) => new(read.Jobs.Read(ToCore), read.HasNext ? Job(read.Next) : null);
+
+    public static Proto.JobSummary ToProto(this JobSummary summary)
+    {
+        var others = summary.Others == JobSummary.NoOthers ? null : new RangeRead(summary.Others).ToProto();
+        var proto = new Proto.JobSummary { Job = summary.Job.Value, Others = others, IsOmitted = summary.IsOmitted };
+        foreach (var series in summary.Successes) proto.Successes.AddRange([series.First, series.Step, series.Count]);
+        return proto;
+    }
+
+    public static JobSummary ToCore(this Proto.JobSummary summary)
+    {
+        var successes = summary.Successes.Chunk(3).Where(three => three.Length == 3).Select(three => new DueSeries(three[0], three[1], (int)three[2]));
+        return new JobSummary(Job(summary.Job), [.. successes], summary.Others?.ToCore().Range ?? JobSummary.NoOthers) { IsOmitted = summary.IsOmitted };
+    }
+
     public static Proto.AskHistoryHealth ToProto(this AskHistoryHealth _) => new();
     public static AskHistoryHealth ToCore(this Proto.AskHistoryHealth _) => AskHistoryHealth.Instance;
 

@@ -42,7 +42,7 @@ internal static class WireSenders
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand), typeof(ReadBackup),
         typeof(ChannelCommand), typeof(ChannelsConfirmed),
-        typeof(ChangeQuestion),
+        typeof(ChangeQuestion), typeof(ReadSummary),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
@@ -58,7 +58,7 @@ internal static class WireSenders
         typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
         typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer), typeof(BackupPage),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
-        typeof(ChangeAnswer),
+        typeof(ChangeAnswer), typeof(SummaryRead),
 
         // Who belongs to the cluster.
         typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustState),

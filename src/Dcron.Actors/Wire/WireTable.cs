@@ -64,6 +64,8 @@ internal static class WireTable
         Row("ef", WireMapper.ToProto, Proto.ExecutionFound.Parser, WireMapper.ToCore),
         Row("rr", WireMapper.ToProto, Proto.ReadRange.Parser, WireMapper.ToCore),
         Row("rd", WireMapper.ToProto, Proto.RangeRead.Parser, WireMapper.ToCore),
+        Row("hsq", WireMapper.ToProto, Proto.ReadSummary.Parser, WireMapper.ToCore),
+        Row("hsa", WireMapper.ToProto, Proto.SummaryRead.Parser, WireMapper.ToCore),
         Row("hde", WireMapper.ToProto, Proto.DeleteHistory.Parser, WireMapper.ToCore),
         Row("hdd", WireMapper.ToProto, Proto.HistoryDeleted.Parser, WireMapper.ToCore),
         Row("hf", WireMapper.ToProto, Proto.HistoryFailed.Parser, WireMapper.ToCore),

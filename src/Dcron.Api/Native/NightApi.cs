@@ -69,7 +69,7 @@ internal static class NightApi
         var question = new NightQuestion(window!) { Label = label, Owner = query.Text("owner") is { Length: > 0 } owner ? owner : null };
         var cancel = http.RequestAborted;
         var reader = new NightReader(client, audit.ListOfJobAsync, clock) { IsLimited = access.Caller is { IsLimited: true }, Alerts = alerts };
-        var report = await reader.ReadAsync(question, await jobs.FreshAsync(cancel), cancel);
+        var report = await reader.ReadAsync(question, await jobs.LatestAsync(cancel), cancel);
         return format switch
         {
             "text" => Results.Text(NightText.Of(report, settings.PublicUrl), "text/plain; charset=utf-8"),

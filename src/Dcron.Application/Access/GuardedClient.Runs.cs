@@ -53,6 +53,14 @@ public sealed partial class GuardedClient
         return await FindJobAsync(job, cancel) is { } view && await whole.AccountAsync(job, from, to, cancel) is { } all ? Reader.Sees(all, view) : null;
     }
 
+    public async Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    {
+        if (!Reader.IsLimited) return await whole.SummarizeAsync(after, through, cancel);
+        if (await whole.SummarizeAsync(after, through, cancel) is not { } all) return null;
+        var (caller, seen) = (Reader, await jobs.FreshAsync(cancel));
+        return [.. all.Select(summary => caller.Sees(summary, seen.Find(summary.Job))).OfType<JobSummary>()];
+    }
+
     public async Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel) =>
         await MaySeeAsync(job, cancel) && await whole.WhyAsync(job, question, cancel) is { } answer && Reader.Sees(answer.Job) is { } view
             ? answer with { Job = view, Entries = Reader.Sees(answer.Entries, view) }

@@ -13,4 +13,6 @@ public sealed class GuardedProjection(CallerContext access, CallerViews sights) 
     public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => await Seen.NextAsync(seen, cancel);
 
     public async Task<JobReadModel> FreshAsync(CancellationToken cancel) => await Seen.FreshAsync(cancel);
+
+    public async Task<JobReadModel> LatestAsync(CancellationToken cancel) => await Seen.LatestAsync(cancel);
 }

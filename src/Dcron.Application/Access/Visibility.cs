@@ -46,6 +46,17 @@ public static class Visibility
     public static ImmutableArray<AccountingEntry> Sees(this Caller caller, ImmutableArray<AccountingEntry> entries, JobView job) =>
         caller.IsLimited ? [.. entries.Where(entry => IsSince(job, entry.Due))] : entries;
 
+    /// <summary>A summary that reaches back before its job was created is omitted: it may describe an earlier job of that name.</summary>
+    /// <inheritdoc cref="Sees(Caller, ExecutionView?, JobView?)"/>
+    public static JobSummary? Sees(this Caller caller, JobSummary summary, JobView? job)
+    {
+        if (!caller.IsLimited) return summary;
+        if (job is null) return null;
+        var isOwn = summary.Successes.All(series => series.First >= job.CreatedAt.ToUnixTimeSeconds())
+            && summary.Others.Executions.All(run => run.Id.Due > job.CreatedAt) && summary.Others.Skips.All(skip => IsSince(job, skip.After));
+        return isOwn ? summary : JobSummary.Omitted(summary.Job);
+    }
+
     /// <summary>Crontab problems name the files and jobs of every team, and a broken line has no labels to filter by.</summary>
     public static ImmutableArray<NodeView> Sees(this Caller caller, ImmutableArray<NodeView> nodes) =>
         caller.IsLimited ? [.. nodes.Select(node => node with { Problems = node.Problems.Remove("crontabs") })] : nodes;

@@ -1,23 +1,26 @@
 using Dcron.Actors.Client;
-using Dcron.Core.Definitions;
+using Dcron.Actors.Projection;
+using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Night;
 
 /// <summary>
-/// Accounts for the due times of many jobs. Asking for each of 20,000 would take a minute, so a job is asked for only where it cannot be shown
-/// more cheaply that each of its due times succeeded: by the outcomes that it remembers, or by one pass over the history of all.
+/// Accounts for the due times of many jobs. Asking for each of 20,000 would take a minute, so a job is asked for only if it cannot be counted
+/// from the outcomes that it remembers, or from a summary of the history of all jobs.
 /// </summary>
 /// <param name="deadline">Jobs that are not counted by then are named as unread.</param>
 internal sealed class NightCensus(IDcronClient client, NightQuestion question, TimeProvider clock, DateTimeOffset deadline)
 {
     public const int AtOnce = 8;
 
-    private const int PassFrom = 200;
-    private const int PageSize = 1000;
+    // Relative costs: of a record in a summary, of a record that is read with its job, of asking for a job, and of asking for a summary.
+    private const int SummarizedRecordCost = 1, RecordCost = 20, JobCost = 2_000, SummaryCost = 50 * JobCost;
+
+    // One request must end well within the client's timeout.
+    private const int RecordsPerRequest = 1_200_000;
 
     // Each is held in memory.
     private const int MaxOfOneJob = 300_000;
@@ -25,54 +28,77 @@ internal sealed class NightCensus(IDcronClient client, NightQuestion question, T
 
     private readonly NightTally tally = new(question, clock.GetUtcNow());
     private readonly NightWindow window = question.Window;
+    private Dictionary<JobId, JobSummary> summaries = [];
 
     private bool IsSpent => clock.GetUtcNow() > deadline || tally.Notable.Count > MaxNotable;
 
-    /// <param name="all">How many jobs there are.</param>
-    public async Task<NightTally> TakeAsync(IEnumerable<JobView> jobs, int all, CancellationToken cancel)
+    /// <param name="all">The read model that the jobs are from.</param>
+    public async Task<NightTally> TakeAsync(IEnumerable<JobView> jobs, JobReadModel all, CancellationToken cancel)
     {
-        var left = jobs.Where(job => job.CreatedAt < window.To && !TryCount(job, Remembered(job)))
-            .ToLookup(job => job.Counters.LastFailure >= window.From || job.Recent.Contains(Outcome.Skipped));
-        // Trouble first, should time run out.
-        await AccountAsync(left[true], cancel);
-        var calm = left[false].ToList();
-        if (calm.Count(IsRegular) >= Math.Max(PassFrom, all / 4) && await PassAsync(cancel) is { } recorded)
-            calm.RemoveAll(job => TryCount(job, recorded.GetValueOrDefault(job.Definition.Name)));
-        await AccountAsync(calm, cancel);
-        return tally;
-    }
-
-    // Its present schedule alone says when it was due. A calendar that moves due times is not in the picture of a job.
-    private bool IsRegular(JobView job) =>
-        job is { Fault: null, Definition: { Schedule: not AfterSchedule, OnExcluded: OnExcluded.Skip } }
-        && (job.UpdatedAt < window.From || job.UpdatedAt == job.CreatedAt)
-        && !job.Open.Any(open => IsWithin(open.Id));
-
-    private bool IsWithin(ExecutionId id) => id.Due >= window.From && id.Due < window.To;
-
-    private Successes Remembered(JobView job) =>
-        job.Last.Where(last => IsWithin(last.Execution)).Aggregate(default(Successes), (seen, last) => seen.With(last.Execution, last.Outcome));
-
-    private bool TryCount(JobView job, Successes seen)
-    {
-        if (seen.HasOthers || !IsRegular(job) || seen.First < job.CreatedAt) return false;
-        var due = DueTimes.Between(job.Definition, Instants.Later(window.After, job.CreatedAt), window.Through).Take(seen.Count + 1).ToList();
-        if (due.Count != seen.Count) return false;
-        tally.AddSuccesses(job.Definition, due);
-        return true;
-    }
-
-    private async Task<Dictionary<JobId, Successes>?> PassAsync(CancellationToken cancel)
-    {
-        var (query, found) = (new ExecutionQuery { From = window.From, To = window.Through }, new Dictionary<JobId, Successes>());
-        for (string? cursor = null; !IsSpent;)
+        var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), isLive: all.StaleSince is null);
+        var left = new List<ScheduledJob>();
+        var (asked, records, cost) = (0, 0L, 0L);
+        foreach (var view in jobs)
         {
-            var page = await client.FindExecutionsAsync(query, cursor, PageSize, cancel);
-            foreach (var run in page.Items) found[run.Id.Job] = found.GetValueOrDefault(run.Id.Job).With(run.Id, run.Outcome);
-            if ((cursor = page.Next) is null) return found;
+            var job = bulk.Schedule(view);
+            (asked, records) = (asked + 1, records + job.Records);
+            if (view.CreatedAt >= window.To || bulk.TryCountRemembered(job)) continue;
+            left.Add(job);
+            cost += JobCost + ((long)RecordCost * job.Records);
         }
 
-        return null;
+        // A summary also covers the jobs that are not asked about.
+        if (cost > SummaryCost && asked < all.Count) records = all.Jobs.Sum(job => (long)bulk.Schedule(job).Records);
+        if (cost > SummaryCost + (SummarizedRecordCost * records) && await SummarizeAsync(records, cancel) is { } read)
+        {
+            summaries = read;
+            left.RemoveAll(job => tally.Notable.Count <= MaxNotable && TryCount(job, job.View.Definition.Name));
+        }
+
+        // Trouble first, should time run out.
+        await AccountAsync(
+            left.Select(job => job.View).OrderByDescending(job => job.Counters.LastFailure >= window.From || job.Recent.Contains(Outcome.Skipped)), cancel);
+        return tally;
+
+        bool TryCount(ScheduledJob job, JobId name)
+        {
+            var isRecorded = all.Remains.IsEmpty || !all.Remains.ContainsKey(name);
+            if (isRecorded && bulk.TryCount(job, summaries.TryGetValue(name, out var summary) ? summary : JobSummary.Empty(name))) return true;
+            summaries.Remove(name);
+            return false;
+        }
+    }
+
+    /// <summary>An unsuccessful execution that was counted from a summary, without output. Null: it has to be read.</summary>
+    public ExecutionView? Find(ExecutionId id) =>
+        summaries.GetValueOrDefault(id.Job)?.Others.Executions.LastOrDefault(one => one.Id == id) is { } recorded
+            ? ExecutionViews.Of(recorded, withOutput: false)
+            : null;
+
+    /// <returns>Null: there is no summary in time.</returns>
+    private async Task<Dictionary<JobId, JobSummary>?> SummarizeAsync(long records, CancellationToken cancel)
+    {
+        var found = new Dictionary<JobId, JobSummary>();
+        var seconds = (long)Math.Ceiling((window.Through - window.After).TotalSeconds * Math.Min(1, RecordsPerRequest / (records + 1.0)));
+        for (var through = window.Through; through > window.After;)
+        {
+            var after = Instants.Later(through.AddSeconds(-seconds), window.After);
+            if (IsSpent || await client.SummarizeAsync(after, through, cancel) is not { } part) return null;
+            found.EnsureCapacity(part.Length);
+            var count = 0L;
+            foreach (var job in part)
+            {
+                if (!found.TryAdd(job.Job, job)) found[job.Job] = job.Then(found[job.Job]);
+                count += job.Others.Executions.Length;
+                foreach (var series in job.Successes) count += series.Count;
+            }
+
+            // Newest first, because older records are often trimmed.
+            if (count < RecordsPerRequest / 4) seconds *= 4;
+            through = after;
+        }
+
+        return found;
     }
 
     private async Task AccountAsync(IEnumerable<JobView> jobs, CancellationToken cancel)
@@ -104,13 +130,5 @@ internal sealed class NightCensus(IDcronClient client, NightQuestion question, T
         }
 
         return entries;
-    }
-
-    /// <summary>Executions of one job that its schedule began and that succeeded.</summary>
-    private readonly record struct Successes(int Count, DateTimeOffset? First, bool HasOthers)
-    {
-        public Successes With(ExecutionId id, Outcome? outcome) => outcome == Outcome.Succeeded && string.IsNullOrEmpty(id.Suffix)
-            ? this with { Count = Count + 1, First = Instants.Earliest(First, id.Due) }
-            : this with { HasOthers = true };
     }
 }

@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Alerts;
 using Dcron.Core.Connectors;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
 using Dcron.Core.Work;
@@ -34,15 +35,17 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
     /// <summary>For SLA alerts that have resolved. Null: only firing alerts are reported.</summary>
     public IAlertClient? Alerts { get; init; }
 
+    /// <param name="jobs">From <see cref="IJobProjection.LatestAsync"/>: executions that it shows as open are counted as open.</param>
     public async Task<NightReport> ReadAsync(NightQuestion question, JobReadModel jobs, CancellationToken cancel)
     {
         var chains = new JobChains(jobs.Find);
         var asked = jobs.Jobs.Where(job => question.Covers(job.Definition)).ToList();
         // The cause may be another team's job.
-        var before = chains.Before(asked.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
-        var tally = await new NightCensus(client, question, clock, clock.GetUtcNow() + Patience).TakeAsync(asked.Concat(before), jobs.Count, cancel);
+        var before = asked.Count == jobs.Count ? [] : chains.Before(asked.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
+        var census = new NightCensus(client, question, clock, clock.GetUtcNow() + Patience);
+        var tally = await census.TakeAsync(asked.Concat(before), jobs, cancel);
 
-        var diagnoses = await DiagnoseAsync(tally.Notable.FindAll(IsShown), jobs, cancel);
+        var diagnoses = await DiagnoseAsync(tally.Notable.FindAll(IsShown), jobs, census, cancel);
         var groups = RootCauses.Of(tally.Notable, chains, due => diagnoses.GetValueOrDefault(due.Place))
             .FindAll(group => group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition)));
         var shown = new List<NightGroup>();
@@ -80,7 +83,7 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         List<DueFate> fates = [own, .. await workflows.FatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.Place, cancel)];
 
         var notable = fates.FindAll(due => due.IsBad || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
-        var diagnoses = await DiagnoseAsync(notable, jobs, cancel);
+        var diagnoses = await DiagnoseAsync(notable, jobs, census: null, cancel);
         var groups = RootCauses.Of(notable, chains, due => diagnoses.GetValueOrDefault(due.Place));
         var group = groups.Find(one => one.Roots.Contains(own) || one.Downstream.Contains(own))
             ?? groups.Find(one => one.Roots.Any(root => root.IsRerun && upstream.Contains(root.Job)));
@@ -125,18 +128,33 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
     }
 
     // The latest failures of every job are read first. One that is not read goes with the next of its job that ended for the same recorded reason.
-    private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(List<DueFate> notable, JobReadModel jobs, CancellationToken cancel)
+    private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(
+        List<DueFate> notable, JobReadModel jobs, NightCensus? census, CancellationToken cancel)
     {
         var series = notable.Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
-            .OrderByDescending(due => due.Due).GroupBy(due => (due.Job, due.Entry.Reason)).ToList();
+            .OrderByDescending(due => due.Due).ThenBy(due => due.Job).GroupBy(due => (due.Job, due.Entry.Reason)).ToList();
         var read = series.SelectMany(one => one.Take(OutputsOfOneJob).Index()).OrderBy(one => one.Index).Take(MaxOutputs).Select(one => one.Item);
         var found = new Dictionary<ExecutionId, Diagnosis?>();
         foreach (var some in read.Chunk(NightCensus.AtOnce))
-            foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => client.FindExecutionAsync(due.Entry.Execution!.Value, cancel)))))
+            foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value)))))
                 if (run is not null && RunComparison.Deciding(run, due.Entry.Node) is { } attempt)
-                    found[due.Place] = Diagnosis.Of(attempt, jobs.Find(due.Job)!.Definition.Work is HttpWork or ConnectorWork);
-        foreach (var (later, due) in series.SelectMany(one => one.Zip(one.Skip(1)))) found.TryAdd(due.Place, found.GetValueOrDefault(later.Place));
+                    found[due.Place] = Diagnosis.Of(attempt, IsHttp(due.Job));
+        foreach (var one in series)
+        {
+            Diagnosis? later = null;
+            foreach (var due in one)
+            {
+                if (found.TryGetValue(due.Place, out var own)) later = own;
+                else if (later is not null) found[due.Place] = later;
+            }
+        }
+
         return found;
+
+        bool IsHttp(JobId job) => jobs.Find(job)!.Definition.Work is HttpWork or ConnectorWork;
+
+        // The diagnosis of an HTTP call does not use its output.
+        async Task<ExecutionView?> FindAsync(ExecutionId id) => (IsHttp(id.Job) ? census?.Find(id) : null) ?? await client.FindExecutionAsync(id, cancel);
     }
 
     private async Task<NightGroup> ExplainAsync(NightGroup group, List<DueFate> known, JobChains chains, CancellationToken cancel)

@@ -26,9 +26,10 @@ public static class Accounting
     /// <summary>One entry per due time and <see cref="AccountingEntry.Suffix"/> after <paramref name="from"/> and through <paramref name="to"/>, oldest first.</summary>
     /// <param name="recorded">Of the same time, as the history has it.</param>
     /// <param name="candidates">Null: which nodes were candidates is not told.</param>
+    /// <param name="scheduled">The due times that get an entry even without a record. Null: all of the present schedule.</param>
     /// <exception cref="TooManyDueTimesException">There are more than <see cref="MaxEntries"/>.</exception>
     public static ImmutableArray<AccountingEntry> Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now,
-        CandidateHistory? candidates = null)
+        CandidateHistory? candidates = null, IEnumerable<DateTimeOffset>? scheduled = null)
     {
         // A plain crontab line runs on its node even if the scheduler does not see that node.
         var book = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
@@ -47,7 +48,7 @@ public static class Accounting
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         // The schedule of a quarantined job cannot be asked.
         if (job.Fault is not null) return account.Entries();
-        foreach (var due in DueTimes.Between(job.Definition, Instants.Later(from, job.UpdatedAt), to))
+        foreach (var due in scheduled ?? DueTimes.Between(job.Definition, Instants.Later(from, job.UpdatedAt), to))
             account.Add(WithoutRecord(job, due, trimmed, now, book));
         return account.Entries();
     }

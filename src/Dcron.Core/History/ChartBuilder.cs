@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
@@ -32,8 +33,8 @@ public sealed class ChartBuilder
     public void Add(int number, Outcome outcome, long? lateness, int count)
     {
         var to = steps[number];
-        to.Outcomes[outcome] = to.Outcomes.GetValueOrDefault(outcome) + count;
-        if (lateness is { } late) to.Lateness[Rounded(late)] = to.Lateness.GetValueOrDefault(Rounded(late)) + count;
+        CollectionsMarshal.GetValueRefOrAddDefault(to.Outcomes, outcome, out _) += count;
+        if (lateness is { } late) CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, Rounded(late), out _) += count;
     }
 
     /// <summary>Counts one execution. One that was not due within the steps is left out.</summary>
@@ -52,9 +53,10 @@ public sealed class ChartBuilder
     private static ImmutableSortedDictionary<T, int> Counted<T>(Dictionary<T, int> counts)
         where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
 
-    /// <summary>To three digits, so that few different ones are counted however late things were. A database does the same: see its query.</summary>
+    /// <summary>To three digits, so that few different ones are counted however late things were.</summary>
     private static long Rounded(long milliseconds)
     {
+        if (milliseconds < 1_000) return milliseconds;
         var unit = 1L;
         while (unit < 10_000 && milliseconds >= 1_000 * unit) unit *= 10;
         return milliseconds / unit * unit;

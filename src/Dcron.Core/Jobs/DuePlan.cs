@@ -25,6 +25,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
     {
         var end = from + (step * steps);
         var together = new Dictionary<(Schedule, DateTimeOffset?, DateTimeOffset First), (JobDefinition Job, int Count)>();
+        var firsts = new Dictionary<JobDefinition, DateTimeOffset?>(new SharedDueTimes.SameTimes());
         var counts = new int[steps];
         var ofOne = new List<int>();
         var (looked, leftOut) = (0, 0);
@@ -33,7 +34,15 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
             cancel.ThrowIfCancellationRequested();
             if (pause is { Until: null }) continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
-            if (after >= end || DueTimes.Looks(job, after, end.AddTicks(-1)).Take(MaxStretches).FirstOrDefault(due => due is not null) is not { } first) continue;
+            if (after >= end) continue;
+            var isPlain = pause is null && job.Applied.IsEmpty;
+            if (!isPlain || !firsts.TryGetValue(job, out var found))
+            {
+                found = DueTimes.Looks(job, after, end.AddTicks(-1)).Take(MaxStretches).FirstOrDefault(due => due is not null);
+                if (isPlain) firsts[job] = found;
+            }
+
+            if (found is not { } first) continue;
             if (!job.Applied.IsEmpty)
             {
                 Count(job, first, 1);

@@ -46,7 +46,7 @@ public sealed class NightCounts
 
     public override string ToString() => string.Join(", ", Told.Select(fate => $"{this[fate]:N0} {fate.Word()}").Prepend($"{Due:N0} scheduled"));
 
-    internal void Add(Fate fate) => counts[(int)fate]++;
+    internal void Add(Fate fate, int count = 1) => counts[(int)fate] += count;
 }
 
 public sealed record NightStep(DateTimeOffset From, NightCounts Counts);
@@ -65,7 +65,8 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
     public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
 
     /// <summary>The due times from which the rest can be run: of each job the latest, as many as its followers remember.</summary>
-    public ImmutableArray<ExecutionId> Reruns { get; } = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.Place)];
+    public ImmutableArray<ExecutionId> Reruns =>
+        field.IsDefault ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.Place)] : field;
 
     /// <summary>What waits for the latest roots. Unlike <see cref="Downstream"/>, it includes steps that are counted under another failed parent.</summary>
     public ImmutableArray<DueFate> Blocked { get; init; } = [];

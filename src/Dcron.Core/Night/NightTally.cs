@@ -40,10 +40,18 @@ public sealed class NightTally
     /// <summary>Jobs that could not be counted.</summary>
     public SortedSet<JobId> Unread { get; } = [];
 
-    public void AddSuccesses(JobDefinition job, IEnumerable<DateTimeOffset> dueTimes)
+    /// <param name="dueTimes">In Unix seconds, ascending.</param>
+    internal void AddSuccesses(JobDefinition job, ReadOnlySpan<long> dueTimes)
     {
-        if (!question.Covers(job)) return;
-        foreach (var due in dueTimes) Count(due, Fate.Ran);
+        if (question.Covers(job)) Count(dueTimes, Fate.Ran);
+    }
+
+    /// <inheritdoc cref="AddSuccesses"/>
+    internal void AddTrimmed(JobDefinition job, ReadOnlySpan<long> dueTimes)
+    {
+        if (dueTimes.IsEmpty || !question.Covers(job)) return;
+        Count(dueTimes, Fate.Unknown);
+        Trimmed.Add(job.Name);
     }
 
     public void Add(JobDefinition job, IEnumerable<DueFate> dueTimes)
@@ -60,13 +68,25 @@ public sealed class NightTally
     // The last node may start a whole jitter after the first.
     private static TimeSpan LongOpenFor(JobDefinition job) => job.HasNodeOffsets ? LongOpen + job.Jitter : LongOpen;
 
-    private bool IsNotable(JobDefinition job, DueFate due) => due.Fate switch
+    internal bool IsNotable(JobDefinition job, DueFate due) => due.Fate switch
     {
         Fate.Ran => due.IsRerun,
         Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpenFor(job),
         Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason) && !StoredReason.IsCooldown(due.Entry.Reason),
         _ => due.Entry.Outcome != "Trimmed",
     };
+
+    private void Count(ReadOnlySpan<long> dueTimes, Fate fate)
+    {
+        Counts.Add(fate, dueTimes.Length);
+        var (first, seconds) = (Steps[0].From.ToUnixTimeSeconds(), step / TimeSpan.TicksPerSecond);
+        for (int from = 0, to = 0; from < dueTimes.Length; from = to)
+        {
+            var number = (dueTimes[from] - first) / seconds;
+            while (to < dueTimes.Length && dueTimes[to] < first + ((number + 1) * seconds)) to++;
+            Steps[(int)number].Counts.Add(fate, to - from);
+        }
+    }
 
     private void Count(DateTimeOffset due, Fate fate)
     {

@@ -23,18 +23,20 @@ public static class RootCauses
     /// <param name="diagnose">Null: no more is known than the recorded reason.</param>
     public static List<NightGroup> Of(IReadOnlyList<DueFate> notable, JobChains chains, Func<DueFate, Diagnosis?> diagnose)
     {
-        var known = notable.DistinctBy(due => (due.Job, due.Due)).ToDictionary(due => (due.Job, due.Due));
+        var known = new Dictionary<(JobId, DateTimeOffset), DueFate>(notable.Count);
+        foreach (var due in notable) known.TryAdd((due.Job, due.Due), due);
+        var anyDownstream = notable.Any(due => due.IsDownstream);
         var traced = known.Values.Select(due => (Due: due, Root: RootOf(due, known, chains))).ToList();
         var downstream = traced.Where(one => !ReferenceEquals(one.Due, one.Root)).ToLookup(one => one.Root.Place, one => one.Due);
         var shapes = new Dictionary<(JobId, string), string>();
         var groups = traced.Where(one => ReferenceEquals(one.Due, one.Root)).Select(one => one.Due)
-            .OrderByDescending(root => downstream[root.Place].Count()).ThenByDescending(root => root.Due).ThenBy(root => root.Job)
+            .OrderByDescending(root => anyDownstream ? downstream[root.Place].Count() : 0).ThenByDescending(root => root.Due).ThenBy(root => root.Job)
             .GroupBy(KeyOf)
             .Select(roots => new NightGroup(
                 Diagnose(roots.First()).Text,
                 [.. roots],
-                [.. roots.SelectMany(root => downstream[root.Place]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)]))
-            .Select(group => WithBlocked(group, known, chains));
+                anyDownstream ? [.. roots.SelectMany(root => downstream[root.Place]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)] : []))
+            .Select(group => anyDownstream ? WithBlocked(group, known, chains) : group);
         return [.. groups.OrderBy(Rank).ThenByDescending(group => group.BlockedJobs.Count()).ThenByDescending(group => group.Jobs.Length)];
 
         Diagnosis Diagnose(DueFate root) => diagnose(root) ?? root.Fate switch

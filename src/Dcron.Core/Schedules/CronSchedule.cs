@@ -48,6 +48,11 @@ public sealed class CronSchedule : Schedule
         return next is null ? null : new DateTimeOffset(next.Value, TimeSpan.Zero);
     }
 
+    internal override bool HasSameTimesAs(Schedule other) =>
+        other is CronSchedule cron && Equals(other) && cron.repeats == repeats && cron.SkipsGap == SkipsGap && cron.expression.Equals(expression);
+
+    internal override int HashOfTimes() => Spreads ? HashCode.Combine(Text, expression) : GetHashCode();
+
     internal static Schedule? Read(string text, string expression, ScheduleParser.Context context, List<Problem> problems)
     {
         if (CronFields.Read(expression, context.Job, problems) is not { } fields) return null;

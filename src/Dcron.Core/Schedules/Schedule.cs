@@ -23,6 +23,12 @@ public abstract class Schedule : IEquatable<Schedule>
     /// </summary>
     public virtual Schedule WithCronDaylightSaving() => this;
 
+    /// <summary>Equal schedules can differ in their times: <c>H</c> depends on the job's name, and a crontab line has its own daylight-saving rules.</summary>
+    internal virtual bool HasSameTimesAs(Schedule other) => Equals(other);
+
+    /// <summary>The hash code that goes with <see cref="HasSameTimesAs"/>.</summary>
+    internal virtual int HashOfTimes() => GetHashCode();
+
     public virtual bool Equals(Schedule? other) =>
         other is not null && other.GetType() == GetType() && other.Text == Text && other.TimeZone == TimeZone;
 

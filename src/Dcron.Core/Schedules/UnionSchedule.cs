@@ -17,6 +17,11 @@ public sealed class UnionSchedule : Schedule
 
     public override Schedule WithCronDaylightSaving() => new UnionSchedule(Text, TimeZone, [.. Parts.Select(part => part.WithCronDaylightSaving())]);
 
+    internal override bool HasSameTimesAs(Schedule other) =>
+        other is UnionSchedule union && Equals(other) && Parts.Zip(union.Parts).All(pair => pair.First.HasSameTimesAs(pair.Second));
+
+    internal override int HashOfTimes() => Parts.Aggregate(0, (hash, part) => HashCode.Combine(hash, part.HashOfTimes()));
+
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
         DateTimeOffset? first = null;

@@ -26,6 +26,29 @@ public sealed partial class EtcdExecutionStore
 
     public Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel) => ExplainedAsync(() => search.CountAsync(chart, asked, cancel));
 
+    public Task ScanAsync(SummaryBuilder summary, CancellationToken cancel) => ExplainedAsync(async () =>
+    {
+        await scan.SummarizeAsync(summary, cancel);
+        return true;
+    });
+
+    public Task<List<RecordedExecution>> ReadDueTimesAsync(IReadOnlyCollection<ExecutionId> dueTimes, CancellationToken cancel) => ExplainedAsync(async () =>
+    {
+        var rows = new List<AttemptRow>();
+        foreach (var some in dueTimes.Chunk(JobsPerTransaction * 2).Chunk(AtOnce))
+            rows.AddRange((await Task.WhenAll(some.Select(ReadAsync))).SelectMany(read => read));
+        return AttemptRow.GroupUnsorted(rows);
+
+        async Task<List<AttemptRow>> ReadAsync(ExecutionId[] ids)
+        {
+            var request = new TxnRequest();
+            foreach (var (job, due) in ids.Select(id => (id.Job.Value, id.Due.ToUnixTimeSeconds())))
+                request.Read(new RangeRequest { Key = keys.AttemptsFrom(job, due), RangeEnd = keys.AttemptsFrom(job, due + 1) });
+            var answer = await connection.TxnAsync("Reading the history", request, cancel);
+            return [.. answer.Responses.SelectMany(r => r.ResponseRange.Kvs).Select(kv => EtcdHistoryValues.Attempt(kv.Value) with { Output = "" })];
+        }
+    });
+
     public Task<HashSet<ExecutionId>> IdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel) =>
         ExplainedAsync(async () =>
         {

@@ -27,6 +27,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
     private readonly EtcdHistoryWriter writer;
     private readonly EtcdHistoryReader reader;
     private readonly EtcdHistorySearch search;
+    private readonly EtcdHistoryScan scan;
     private readonly EtcdHistoryTrimming trimming;
     private readonly EtcdHistoryEviction eviction;
     private readonly EtcdPackStore packs;
@@ -45,7 +46,8 @@ public sealed partial class EtcdExecutionStore : IRowStore
         schema = new EtcdSchema(connection, keys);
         writer = new EtcdHistoryWriter(connection, keys);
         reader = new EtcdHistoryReader(connection, keys);
-        search = new EtcdHistorySearch(connection, keys, reader);
+        scan = new EtcdHistoryScan(connection, keys, reader);
+        search = new EtcdHistorySearch(connection, keys, reader, scan);
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
         eviction = new EtcdHistoryEviction(connection, keys, reader, trimming, sizeLimit);
         packs = new EtcdPackStore(connection, keys, reader, schema, sizeLimit);

@@ -60,6 +60,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString Skip(string path) => Key("s/" + path);
 
+    public ByteString AllSkips => Key("s/");
+
     public ByteString Skips(string job) => Key($"s/{job}/");
 
     public ByteString SkipsFrom(string job, long throughMillis) => Key($"s/{job}/{Millis(throughMillis)}");
@@ -67,7 +69,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public ByteString Trimmed(string job) => Key("t/" + job);
 
     /// <summary>All attempts and skips of all jobs, newest due time first: etcd reads a range backwards only by reading all of it.</summary>
-    public ByteString Newest => Key("n/");
+    public ByteString Newest => field ??= Key("n/");
 
     /// <summary>The first of <see cref="Newest"/> that is not due later.</summary>
     public ByteString NewestFrom(long due) => Key($"n/{Backwards(due)}");
@@ -81,6 +83,10 @@ internal sealed class EtcdHistoryKeys(string prefix)
         var rest = key.ToStringUtf8()[(prefix.Length + "n/".Length)..].Split('/', 3);
         return (rest[1] == "s", rest[2]);
     }
+
+    /// <summary>The due time in Unix seconds, of a key of <see cref="Newest"/> without that prefix.</summary>
+    public static long DueOfEntry(ReadOnlySpan<byte> rest) =>
+        LongestDue - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture) - SecondsToEpoch;
 
     /// <summary>The path of the attempt in a key of <see cref="Output"/>.</summary>
     public string OutputOf(ByteString key)

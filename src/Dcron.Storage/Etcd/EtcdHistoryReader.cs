@@ -107,10 +107,5 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     }
 
     // Keys sort a node "n" behind "n-1", since '/' follows it there.
-    internal static List<RecordedExecution> Group(IEnumerable<AttemptRow> rows)
-    {
-        var sorted = rows.ToList();
-        sorted.Sort(AttemptRow.CompareKeys);
-        return [.. AttemptRow.Group(sorted)];
-    }
+    internal static List<RecordedExecution> Group(IEnumerable<AttemptRow> rows) => AttemptRow.GroupUnsorted([.. rows]);
 }

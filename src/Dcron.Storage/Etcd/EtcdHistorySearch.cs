@@ -13,7 +13,7 @@ namespace Dcron.Storage.Etcd;
 /// Finds and counts executions across jobs in etcd, by entries that say of each attempt what that takes: the attempts themselves are read
 /// only of what was found. Within one job, where there are none, it reads the attempts.
 /// </summary>
-internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
+internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryScan scan)
 {
     private const int MaxLookedAt = 100_000;
     private const int PerTransaction = 100;
@@ -31,7 +31,7 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
     {
         var found = new List<RecordedExecution>();
         var (looked, last) = (0, default(ExecutionId));
-        await foreach (var execution in NewestFirstAsync(query.Job, behind, query.From, query.To, EtcdHistoryReader.Rows, cancel))
+        await foreach (var execution in NewestFirstAsync(query.Job, behind, query.From, query.To, cancel))
         {
             var fits = matches(execution);
             if (fits && query.Output is not null)
@@ -51,18 +51,24 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
 
     public async Task<ChartBuilder> CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
+        if (asked.Job is null)
+        {
+            await scan.CountAsync(chart, asked, cancel);
+            return chart;
+        }
+
         var except = asked.Except.ToHashSet();
-        await foreach (var execution in NewestFirstAsync(asked.Job, null, asked.From, chart.End, EtcdHistoryReader.SmallRows, cancel))
+        await foreach (var execution in NewestFirstAsync(asked.Job, null, asked.From, chart.End, cancel))
             if (!except.Contains(execution.Id)) chart.Add(execution);
         return chart;
     }
 
     // The attempts of an execution are neighbours.
     private async IAsyncEnumerable<RecordedExecution> NewestFirstAsync(
-        JobId? job, ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, int page, [EnumeratorCancellation] CancellationToken cancel)
+        JobId? job, ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, [EnumeratorCancellation] CancellationToken cancel)
     {
         var attempts = new List<AttemptRow>();
-        await foreach (var row in job is { } one ? OfJobAsync(one.Value, behind, from, to, cancel) : OfAllAsync(behind, from, to, page, cancel))
+        await foreach (var row in job is { } one ? OfJobAsync(one.Value, behind, from, to, cancel) : OfAllAsync(behind, from, to, cancel))
         {
             if (attempts is [var first, ..] && (first.Job, first.Due, first.Suffix) != (row.Job, row.Due, row.Suffix))
             {
@@ -76,12 +82,13 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
         if (attempts.Count > 0) yield return EtcdHistoryReader.Group(attempts)[0];
     }
 
-    private async IAsyncEnumerable<AttemptRow> OfAllAsync(ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, int page, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<AttemptRow> OfAllAsync(
+        ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, [EnumeratorCancellation] CancellationToken cancel)
     {
         var start = behind is { } execution ? EtcdHistoryKeys.EndOf(keys.NewestOf(isSkip: false, Path(execution)))
             : to is { } latest ? keys.NewestFrom(latest.ToUnixTimeSeconds()) : keys.Newest;
         var end = from is { } earliest ? keys.NewestFrom(earliest.ToUnixTimeSeconds() - 1) : EtcdHistoryKeys.EndOf(keys.Newest);
-        await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, page))
+        await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel))
         {
             var (isSkip, path) = keys.OfEntry(kv.Key);
             if (!isSkip) yield return EtcdHistoryValues.Found(path, kv.Value);

@@ -1,70 +1,125 @@
-using System.Text.Json;
+using System.Globalization;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
 using Dcron.Core.History;
-using LinqToDB;
-using LinqToDB.Async;
-using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 
 /// <summary>
-/// Counts executions by due time. The database does it for all whose attempts ended alike, which is nearly all; how the others ended follows
-/// from their attempts, and is decided here.
+/// Counts executions by due time. The database only lists the attempts of each second from its index: grouping them by execution there takes
+/// eight times as long. Executions whose attempts ended differently are few, and are read in full.
 /// </summary>
-internal static class HistoryCounts
+internal sealed class HistoryCounts
 {
-    // Lateness to three digits, as the chart has it: else there would be a row for nearly every late execution.
-    private const string Alike =
+    // Two lists in the same order: executions, and the values that Attempt.Parse reads.
+    private const string Seconds =
         """
-        SELECT CAST((due - @from) / @step AS integer), outcome,
-          CASE WHEN late < 1000 THEN late WHEN late < 10000 THEN late / 10 * 10 WHEN late < 100000 THEN late / 100 * 100 WHEN late < 1000000 THEN late / 1000 * 1000
-            ELSE late / 10000 * 10000 END,
-          CAST(count(*) AS integer)
-        FROM (
-          SELECT due, min(outcome) AS outcome, CASE WHEN max(trigger) = 5 THEN NULL ELSE min(started) - COALESCE(min(CASE WHEN started IS NOT NULL THEN to_start END), due * 1000) END AS late
-          FROM dcron_attempts WHERE due >= @from AND due < @end (job)
-          GROUP BY due, job, suffix HAVING min(outcome) = max(outcome) (except)) AS executions
-        GROUP BY 1, 2, 3
+        SELECT due, string_agg(CASE WHEN suffix = '' THEN job ELSE job || ' ' || suffix END, ','), string_agg(CASE
+          WHEN started IS NULL OR to_start IS NULL OR trigger = 5
+            THEN outcome || ':' || COALESCE(CAST(started AS text), '') || ':' || COALESCE(CAST(to_start AS text), '') || ':' || trigger
+          WHEN to_start = due * 1000 THEN CAST((started - to_start) * 8 + outcome AS text)
+          ELSE ((started - to_start) * 8 + outcome) || '+' || (to_start - due * 1000) END, ',')
+        FROM dcron_attempts WHERE due >= @from AND due < @end
         """;
 
-    // One parameter and one text for each execution: SQLite needs quadratic time to bind thousands of names, and for NOT IN on tuples.
-    private const string Except = "AND (due < @earliest OR job || '/' || due || '/' || suffix NOT IN (SELECT value FROM (texts)))";
+    private readonly ChartBuilder chart;
+    private readonly long from, step;
+    private readonly Dictionary<long, HashSet<string>> except;
+    private readonly HashSet<ExecutionId> unlike = [];
+    private readonly List<Attempt> attempts = [];
+    private readonly Lock gate = new();
 
-    public static async Task<ChartBuilder> ReadAsync(HistoryDatabase database, DataConnection db, ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    private HistoryCounts(ChartBuilder chart, ReadChart asked)
     {
-        var (from, end) = (asked.From.ToUnixTimeSeconds(), chart.End.ToUnixTimeSeconds());
-        List<DataParameter> parameters = [new("from", from), new("step", (long)asked.Step.TotalSeconds), new("end", end)];
-        if (asked.Job is { } one) parameters.Add(new DataParameter("job", one.Value));
-        var except = "";
-        if (!asked.Except.IsEmpty)
-        {
-            var ids = asked.Except.Select(id => FormattableString.Invariant($"{id.Job.Value}/{id.Due.ToUnixTimeSeconds()}/{id.Suffix}"));
-            parameters.AddRange([new("earliest", asked.Except.Min(id => id.Due).ToUnixTimeSeconds()), new("except", JsonSerializer.Serialize(ids))]);
-            except = Except.Replace("(texts)", database.TextsOfJsonArray("@except"), StringComparison.Ordinal);
-        }
-
-        var query = Alike
-            .Replace("(job)", asked.Job is null ? "" : "AND job = @job", StringComparison.Ordinal)
-            .Replace("(except)", except, StringComparison.Ordinal);
-        var counts = await db.QueryToListAsync(
-            r => (Number: r.GetInt32(0), Outcome: (Outcome)r.GetInt32(1), Lateness: r.IsDBNull(2) ? (long?)null : r.GetInt64(2), Count: r.GetInt32(3)), query, cancel, [.. parameters]);
-        foreach (var (number, outcome, lateness, count) in counts) chart.Add(number, outcome, lateness, count);
-
-        var left = asked.Except.ToHashSet();
-        foreach (var execution in await UnlikeAsync(db, from, end, asked.Job?.Value, cancel))
-            if (!left.Contains(execution.Id)) chart.Add(execution);
-        return chart;
+        (this.chart, from, step) = (chart, asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds);
+        except = asked.Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
+            .ToDictionary(second => second.Key, second => second.ToHashSet());
     }
 
-    // One that ended in two ways has an attempt that did not succeed: those are few, and have an index.
-    private static async Task<IEnumerable<RecordedExecution>> UnlikeAsync(DataConnection db, long from, long end, string? job, CancellationToken cancel)
+    public static async Task ReadAsync(HistoryDatabase database, ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
-        var all = db.GetTable<AttemptRow>();
-        var keys = all
-            .Where(a => a.Outcome > (int)Outcome.Succeeded && a.Due >= from && a.Due < end && (job == null || a.Job == job))
-            .Where(a => all.Any(b => b.Job == a.Job && b.Due == a.Due && b.Suffix == a.Suffix && b.Outcome != a.Outcome))
-            .Select(a => new { a.Due, a.Job, a.Suffix }).Distinct();
-        return AttemptRow.Group(await SqlExecutionStore.WithoutOutput(keys.InnerJoin(all, (k, a) => a.Job == k.Job && a.Due == k.Due && a.Suffix == k.Suffix, (k, a) => a)).ToListAsync(cancel));
+        var counts = new HistoryCounts(chart, asked);
+        var (from, end) = (counts.from, chart.End.ToUnixTimeSeconds());
+        if (asked.Job is { } job) await ScanAsync($"{Seconds} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
+        else await Task.WhenAll((await HistorySummary.SplitAsync(database, from, end, cancel)).Select(ScanPartAsync));
+
+        var dueTimes = counts.unlike.Select(id => ExecutionId.Scheduled(id.Job, id.Due)).ToHashSet();
+        foreach (var execution in await HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel))
+            if (counts.unlike.Contains(execution.Id)) chart.Add(execution);
+
+        Task ScanPartAsync((long From, long End) part) => ScanAsync(Seconds, ("from", part.From), ("end", part.End));
+
+        Task ScanAsync(string sql, params (string, object)[] parameters) =>
+            database.ScanAsync($"{sql} GROUP BY due", row => counts.Add(row.GetInt64(0), row.GetString(1), row.GetString(2)), cancel, parameters);
+    }
+
+    private void Add(long due, string names, string values)
+    {
+        lock (gate)
+        {
+            Read(due, names, values);
+            var (number, leftOut) = ((int)((due - from) / step), except.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>());
+            for (var next = 0; next < attempts.Count;)
+            {
+                var all = attempts[next++];
+                var name = names.AsSpan(all.Name);
+                for (; next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].Name)); next++) all = all.With(attempts[next]);
+                if (leftOut?.Contains(name) == true) continue;
+                if (all.Outcome is { } outcome) chart.Add(number, outcome, all.IsBackfill ? null : all.Started - (all.ToStart ?? due * 1000), 1);
+                else unlike.Add(IdOf(name.ToString().Split(' '), due));
+            }
+        }
+
+        static ExecutionId IdOf(string[] name, long due) => new(JobId.Of(name[0]), DateTimeOffset.FromUnixTimeSeconds(due), name.ElementAtOrDefault(1) ?? "");
+    }
+
+    // The attempts of an execution have to be neighbours. They are if the database has used the index, which SQL does not promise.
+    private void Read(long due, string names, ReadOnlySpan<char> values)
+    {
+        attempts.Clear();
+        var isSorted = true;
+        var previous = ReadOnlySpan<char>.Empty;
+        var value = values.Split(',');
+        foreach (var name in names.AsSpan().Split(','))
+        {
+            value.MoveNext();
+            attempts.Add(Attempt.Parse(name, values[value.Current], due));
+            isSorted &= previous.SequenceCompareTo(names.AsSpan(name)) <= 0;
+            previous = names.AsSpan(name);
+        }
+
+        if (!isSorted) attempts.Sort((a, b) => names.AsSpan(a.Name).SequenceCompareTo(names.AsSpan(b.Name)));
+    }
+
+    /// <summary>One attempt, or several of one execution. Instants in Unix milliseconds.</summary>
+    /// <param name="Outcome">Null: they ended differently.</param>
+    /// <param name="ToStart">Only of attempts that have started.</param>
+    private readonly record struct Attempt(Range Name, Outcome? Outcome, long? Started, long? ToStart, bool IsBackfill)
+    {
+        /// <param name="text">
+        /// Eight times the lateness plus the outcome; then <c>+</c> and the planned delay, if there is one. Where that cannot say all:
+        /// <c>outcome:started:to_start:trigger</c>.
+        /// </param>
+        public static Attempt Parse(Range name, ReadOnlySpan<char> text, long due)
+        {
+            var mark = text.IndexOfAny('+', ':');
+            if (mark < 0 || text[mark] == '+')
+            {
+                var (packed, toStart) = (Number(mark < 0 ? text : text[..mark]), (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..])));
+                return new Attempt(name, (Outcome)(packed & 7), toStart + (packed >> 3), toStart, IsBackfill: false);
+            }
+
+            Span<Range> fields = stackalloc Range[4];
+            text.Split(fields, ':');
+            long? started = text[fields[1]].IsEmpty ? null : Number(text[fields[1]]);
+            long? planned = started is null || text[fields[2]].IsEmpty ? null : Number(text[fields[2]]);
+            return new Attempt(name, (Outcome)Number(text[fields[0]]), started, planned, Number(text[fields[3]]) == (long)Trigger.Backfill);
+        }
+
+        public Attempt With(Attempt other) => new(
+            Name, Outcome == other.Outcome ? Outcome : null, Min(Started, other.Started), Min(ToStart, other.ToStart), IsBackfill || other.IsBackfill);
+
+        private static long? Min(long? a, long? b) => a is null || b < a ? b : a;
+
+        private static long Number(ReadOnlySpan<char> text) => long.Parse(text, NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo);
     }
 }

@@ -110,6 +110,32 @@ internal abstract class HistoryDatabase : IAsyncDisposable
             return await command.RowsAsync(read, cancel);
         });
 
+    /// <summary>Hands over each row as it arrives, for results that are too large to hold.</summary>
+    /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
+    public Task ScanAsync(string sql, Action<DbDataReader> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+        ExplainedAsync(async () =>
+        {
+            await using var connection = await OpenAsync(cancel);
+            await using var command = connection.Command(sql, parameters);
+
+            // On a thread of its own: SQLite never waits asynchronously, and the actors that start jobs share the thread pool.
+            return await Task.Factory.StartNew(
+                () => Scan(command, read, cancel), cancel, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                TaskScheduler.Default);
+        });
+
+    private static bool Scan(DbCommand command, Action<DbDataReader> read, CancellationToken cancel)
+    {
+        using var reader = command.ExecuteReader();
+        while (reader.Read())
+        {
+            cancel.ThrowIfCancellationRequested();
+            read(reader);
+        }
+
+        return true;
+    }
+
     protected async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
     {
         try

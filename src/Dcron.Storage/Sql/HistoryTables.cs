@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data.Common;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
@@ -14,6 +15,11 @@ namespace Dcron.Storage.Sql;
 [Table("dcron_attempts")]
 internal sealed record AttemptRow
 {
+    /// <summary>What <see cref="Read"/> expects, followed by the output.</summary>
+    public const string Columns =
+        "job, due, suffix, node, number, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, cpu, peak_memory, request, "
+        + "output_cut";
+
     [Column("job", CanBeNull = false)] public required string Job { get; init; }
     [Column("due")] public required long Due { get; init; }
     [Column("suffix", CanBeNull = false)] public required string Suffix { get; init; }
@@ -63,6 +69,29 @@ internal sealed record AttemptRow
         Evidence = Dcron.Actors.History.Evidence.Of(record),
     };
 
+    public static AttemptRow Read(DbDataReader row) => new()
+    {
+        Job = row.GetString(0),
+        Due = row.GetInt64(1),
+        Suffix = row.GetString(2),
+        Node = row.GetString(3),
+        Number = row.GetInt32(4),
+        Trigger = row.GetInt32(5),
+        Revision = row.GetInt64(6),
+        Outcome = row.GetInt32(7),
+        ExitCode = row.IsDBNull(8) ? null : row.GetInt32(8),
+        Reason = row.GetString(9),
+        Started = row.IsDBNull(10) ? null : row.GetInt64(10),
+        Finished = row.GetInt64(11),
+        ToStart = row.IsDBNull(12) ? null : row.GetInt64(12),
+        Planned = row.IsDBNull(13) ? null : row.GetInt64(13),
+        Cpu = row.IsDBNull(14) ? null : row.GetInt64(14),
+        PeakMemory = row.IsDBNull(15) ? null : row.GetInt64(15),
+        Request = row.IsDBNull(16) ? null : row.GetString(16),
+        OutputCut = row.GetInt64(17),
+        Output = row.GetString(18),
+    };
+
     public AttemptRecord ToRecord(ExecutionId execution) => new(
         new AttemptId(execution, Node, Number),
         (Trigger)Trigger,
@@ -91,6 +120,24 @@ internal sealed record AttemptRow
         group row by (row.Job, row.Due, row.Suffix) into rowsOfOne
         let id = new ExecutionId(JobId.Of(rowsOfOne.Key.Job), DateTimeOffset.FromUnixTimeSeconds(rowsOfOne.Key.Due), rowsOfOne.Key.Suffix)
         select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
+
+    /// <summary>Sorts the rows, and makes them into executions in key order.</summary>
+    public static List<RecordedExecution> GroupUnsorted(List<AttemptRow> rows)
+    {
+        rows.Sort(CompareKeys);
+        var executions = new List<RecordedExecution>();
+        for (int from = 0, to = 0; from < rows.Count; from = to)
+        {
+            var first = rows[from];
+            while (to < rows.Count && rows[to].Due == first.Due && rows[to].Job == first.Job && rows[to].Suffix == first.Suffix) to++;
+            var id = new ExecutionId(JobId.Of(first.Job), DateTimeOffset.FromUnixTimeSeconds(first.Due), first.Suffix);
+            var attempts = ImmutableArray.CreateBuilder<AttemptRecord>(to - from);
+            for (var i = from; i < to; i++) attempts.Add(rows[i].ToRecord(id));
+            executions.Add(new RecordedExecution(id, attempts.MoveToImmutable()));
+        }
+
+        return executions;
+    }
 
     /// <summary>The order of the key: neighbours in the index are written together, and two writers lock rows in the same order.</summary>
     public static int CompareKeys(AttemptRow a, AttemptRow b)

@@ -18,8 +18,12 @@ public sealed partial class SqlExecutionStore
     public Task<Page<RecordedExecution>> CandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel) =>
         database.ReadAsync(db => HistorySearch.CandidatesAsync(db, query, behind, limit, cancel), cancel);
 
-    public Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel) =>
-        database.ReadAsync(db => HistoryCounts.ReadAsync(database, db, chart, asked, cancel), cancel);
+    public Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel) => HistoryCounts.ReadAsync(database, chart, asked, cancel);
+
+    public Task ScanAsync(SummaryBuilder summary, CancellationToken cancel) => HistorySummary.ScanAsync(database, summary, cancel);
+
+    public Task<List<RecordedExecution>> ReadDueTimesAsync(IReadOnlyCollection<ExecutionId> dueTimes, CancellationToken cancel) =>
+        HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel);
 
     public async Task<HashSet<ExecutionId>> IdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel)
     {

@@ -96,15 +96,9 @@ public sealed partial class SqlExecutionStore : IRowStore
         return chart.Build();
     }
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
-    {
-        var (due, suffix) = (id.Due.ToUnixTimeSeconds(), id.Suffix ?? "");
-        return database.ReadAsync(async db =>
-        {
-            var rows = await Attempts(db, id.Job).Where(a => a.Due == due && a.Suffix == suffix).OrderBy(a => a.Node).ThenBy(a => a.Number).ToListAsync(cancel);
-            return AttemptRow.Group(rows).SingleOrDefault();
-        }, cancel);
-    }
+    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => AttemptRow.GroupUnsorted(await database.QueryAsync(
+        $"SELECT {AttemptRow.Columns}, output FROM dcron_attempts WHERE job = @job AND due = @due AND suffix = @suffix", AttemptRow.Read, cancel,
+        ("job", id.Job.Value), ("due", id.Due.ToUnixTimeSeconds()), ("suffix", id.Suffix ?? ""))).SingleOrDefault();
 
     public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
     {

@@ -96,7 +96,7 @@ public sealed partial class NightPage
         if (question is not { } wanted) return;
         try
         {
-            var jobs = await Projection.FreshAsync(CancellationToken.None);
+            var jobs = await Projection.LatestAsync(CancellationToken.None);
             var reader = new NightReader(Client, Audit.ListOfJobAsync, Clock) { IsLimited = CallerContext.Caller is { IsLimited: true }, Alerts = Alerts };
             var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
             if (read != reads) return;

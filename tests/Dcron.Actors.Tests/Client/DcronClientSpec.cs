@@ -127,6 +127,23 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
+    public async Task Reads_all_pages_of_a_summary_from_a_history_that_knows_summaries()
+    {
+        var (reading, health) = (Client().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None), new HistoryHealth(null, null, 0, 0));
+        await history1.ExpectMsgAsync<AskHistoryHealth>();
+        history1.Reply(health);
+        await history2.ExpectMsgAsync<AskHistoryHealth>();
+        history2.Reply(health with { Summarizes = true });
+        await history2.ExpectMsgAsync(new ReadSummary(Noon, Noon.AddHours(1), null));
+        history2.Reply(new SummaryRead([JobSummary.Empty(Name)], Name));
+        await history2.ExpectMsgAsync(new ReadSummary(Noon, Noon.AddHours(1), Name));
+        history2.Reply(new SummaryRead([JobSummary.Empty(JobId.Of("b"))], null));
+
+        Assert.Equal(["a", "b"], (await reading)!.Value.Select(summary => summary.Job.Value));
+        Assert.False(history1.HasMessages);
+    }
+
+    [Fact]
     public async Task Finds_and_counts_executions_across_jobs_without_the_scheduler()
     {
         var finding = Client().FindExecutionsAsync(ExecutionQuery.All, "a cursor", 10, CancellationToken.None);

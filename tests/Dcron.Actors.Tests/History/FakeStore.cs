@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Threading.Channels;
 using Dcron.Actors.History;
 using Dcron.Actors.Protocol;
@@ -66,6 +67,13 @@ internal sealed class FakeStore : IExecutionStore
         var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
         if (Found() is { } found) chart.Add(found);
         return Task.FromResult(chart.Build());
+    }
+
+    public Task<ImmutableArray<JobSummary>> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    {
+        var summary = new SummaryBuilder(after, through);
+        if (Found() is { } found) summary.Add(found);
+        return Task.FromResult(summary.Build());
     }
 
     public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => Task.FromResult(Found());

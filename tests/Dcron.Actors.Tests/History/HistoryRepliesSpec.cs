@@ -24,6 +24,27 @@ public sealed class HistoryRepliesSpec
     }
 
     [Fact]
+    public void Pages_a_summary_by_job_for_another_node_and_omits_a_job_that_fits_no_message()
+    {
+        ImmutableArray<JobSummary> all = [Failed("c", 3), Failed("a", 2), Failed("d", 5), Failed("b", 1)];
+        var asked = new ReadSummary(Noon, Noon.AddHours(1), null);
+
+        var first = HistoryReplies.Of(asked, all, isRemote: true);
+        var second = HistoryReplies.Of(asked with { Behind = first.Next }, all, isRemote: true);
+
+        Assert.Equal([all[1], all[3]], first.Jobs);
+        Assert.Equal([all[0], JobSummary.Omitted(JobId.Of("d"))], second.Jobs);
+        Assert.Null(second.Next);
+        Assert.Equal(new SummaryRead(all, null), HistoryReplies.Of(asked, all, isRemote: false));
+
+        static JobSummary Failed(string job, int megabytes)
+        {
+            var attempt = Attempt(1, outcome: Outcome.Failed, reason: new string('x', megabytes * 1_000_000));
+            return new JobSummary(JobId.Of(job), [], new RecordedRange([new RecordedExecution(attempt.Id.Execution, [attempt])], []));
+        }
+    }
+
+    [Fact]
     public void Cuts_the_output_of_earlier_attempts_where_not_all_of_it_fits()
     {
         var attempts = Enumerable.Range(0, 5).Select(i => Attempt(i, output: new string('x', 1_000_000))).ToImmutableArray();

@@ -138,6 +138,9 @@ internal sealed partial class FakeClient : IDcronClient
         return new Page<ExecutionView>([.. rest.Take(limit)], rest.Count > limit ? (from + limit).ToString() : null);
     });
 
+    public Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
+        Answer<ImmutableArray<JobSummary>?>(() => null);
+
     /// <summary>What <see cref="ChartAsync"/> answers with, made of the steps asked for; by default all of them are empty.</summary>
     public Action<ChartBuilder> Charted { get; set; } = _ => { };
 

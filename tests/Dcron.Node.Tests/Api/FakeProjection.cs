@@ -23,6 +23,8 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
 
     public Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Task.FromResult(Current);
 
+    public Task<JobReadModel> LatestAsync(CancellationToken cancel) => FreshAsync(cancel);
+
     public Task<JobReadModel> FreshAsync(CancellationToken cancel)
     {
         Lags = false;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Executions;
@@ -47,6 +48,20 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     Task<Page<RecordedExecution>> CandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel);
 
     Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel);
+
+    /// <summary>Gives the builder every attempt in its range, the skips, and how far each job is trimmed.</summary>
+    Task ScanAsync(SummaryBuilder summary, CancellationToken cancel);
+
+    /// <summary>All executions of the same job and due time as one of these, whatever their suffix. Output may be left out.</summary>
+    Task<List<RecordedExecution>> ReadDueTimesAsync(IReadOnlyCollection<ExecutionId> dueTimes, CancellationToken cancel);
+
+    async Task<ImmutableArray<JobSummary>> IExecutionStore.SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    {
+        var summary = new SummaryBuilder(after, through);
+        await ScanAsync(summary, cancel);
+        foreach (var execution in await ReadDueTimesAsync(summary.Wanted(), cancel)) summary.Add(execution);
+        return summary.Build();
+    }
 
     /// <summary>The executions that have a row, and were due in that range of Unix seconds.</summary>
     /// <param name="jobs">Null: of all jobs.</param>

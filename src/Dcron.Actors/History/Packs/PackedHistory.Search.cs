@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
@@ -34,6 +35,22 @@ public sealed partial class PackedHistory
         if (await packs.HorizonAsync(cancel) is { } horizon) await CountAsync(chart, asked, Math.Min(horizon, chart.End.ToUnixTimeSeconds() - 1), cancel);
         await rows.CountAsync(chart, asked, cancel);
         return chart.Build();
+    }
+
+    public async Task<ImmutableArray<JobSummary>> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
+    {
+        if (await packs.HorizonAsync(cancel) is not { } horizon) return await rows.SummarizeAsync(after, through, cancel);
+
+        var summary = new SummaryBuilder(after, through);
+        var scan = new PackScan(packs, null, after.ToUnixTimeSeconds() + 1, Math.Min(horizon, through.ToUnixTimeSeconds()));
+        await foreach (var end in scan.ReadAsync(cancel)) summary.NoteSuccess(end.Job.Value, end.Due);
+        await rows.ScanAsync(summary, cancel);
+        foreach (var (job, trimmed) in await TrimMarks.OfAllAsync(packs, cancel)) summary.NoteTrimmed(job, trimmed);
+
+        var wanted = summary.Wanted();
+        var parts = await PackScan.FindAsync(packs, wanted.Where(id => id.Due.ToUnixTimeSeconds() <= horizon), cancel);
+        foreach (var execution in await JoinAsync(parts.Values, await rows.ReadDueTimesAsync(wanted, cancel), cancel)) summary.Add(execution);
+        return summary.Build();
     }
 
     /// <returns>Whole executions in order, with all that match up to the one that is named; null: up to the end.</returns>

@@ -12,6 +12,14 @@ internal static class TrimMarks
         (await ReadAsync(store, Shelves.BucketOf(job), cancel)).Max(
             pack => Marks(pack).TryGetValue(job.Value, out var due) ? DateTimeOffset.FromUnixTimeSeconds(due) : (DateTimeOffset?)null);
 
+    public static async Task<List<(string Job, DateTimeOffset Through)>> OfAllAsync(IPackStore store, CancellationToken cancel)
+    {
+        var all = new List<(string, DateTimeOffset)>();
+        for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
+            all.AddRange((await ReadAsync(store, bucket, cancel)).SelectMany(Marks).Select(mark => (mark.Key, DateTimeOffset.FromUnixTimeSeconds(mark.Value))));
+        return all;
+    }
+
     /// <returns>False: another node did so at the same time.</returns>
     public static async Task<bool> RaiseAsync(IPackStore store, int bucket, Dictionary<string, long> dues, CancellationToken cancel)
     {

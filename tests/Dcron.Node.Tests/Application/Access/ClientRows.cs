@@ -39,6 +39,7 @@ internal static class ClientRows
         Row(Viewers, (c, run) => AnyAsync(c.ReadOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
         Row(Viewers, (c, run) => AnyAsync(c.FollowOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
         Row(Viewers, (c, run) => c.AccountAsync(run.Job, run.Due - Hour, run.Due, None), (entries, _) => entries is not null),
+        Row(Viewers, (c, run) => c.SummarizeAsync(run.Due - Hour, run.Due, None), (jobs, run) => jobs!.Value.Any(one => one.Job == run.Job)),
         Row(Viewers, (c, run) => c.WhyAsync(run.Job, new WhyQuestion(null, null, null), None), (why, _) => why is not null),
         Row(Viewers, (c, run) => c.PlanBackfillAsync(run.Job, run.Due - Hour, run.Due, None), (plan, _) => plan is not null),
         Row(Viewers, c => c.ListPausesAsync(None)),

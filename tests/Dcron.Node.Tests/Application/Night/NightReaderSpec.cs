@@ -81,6 +81,32 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
+    public async Task The_report_is_the_same_with_and_without_a_summary()
+    {
+        var random = new Random(1);
+        for (var i = 0; i < 400; i++)
+        {
+            night.Job($"j{i}", "0 * * * *", isHttp: i % 2 == 0).Job($"next{i}", $"after j{i}");
+            for (var hour = 0; hour < 8; hour++)
+            {
+                if (random.Next(40) > 0) night.Ended($"j{i}", Succeeded, hour: hour).Ended($"next{i}", Succeeded, hour: hour);
+                else night.Ended($"j{i}", Failed, $"db{i % 3} is down", hour).Broken($"next{i}", by: $"j{i}", hour);
+            }
+        }
+
+        // So many due times take several requests.
+        for (var i = 0; i < 45; i++) night.Job($"frequent{i}", "@every 1s", team: "other");
+        var question = PastNight.All with { Owner = "data" };
+
+        var summarized = NightText.Of(await night.ReadAsync(question), null);
+        var accounts = night.Accounts;
+        night.Summarizes = false;
+
+        Assert.Equal(NightText.Of(await night.ReadAsync(question), null), summarized);
+        Assert.Equal(800, night.Accounts - (2 * accounts));
+    }
+
+    [Fact]
     public async Task A_letter_has_no_output_of_a_job_of_another_owner()
     {
         night.Job("a").Job("b", "after a", team: "sales").Ended("a", Failed, "salaries").Broken("b", by: "a");

@@ -36,6 +36,9 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
 
     public int Accounts { get; private set; }
 
+    /// <summary>False: as during an upgrade from a release without summaries.</summary>
+    public bool Summarizes { get; set; } = true;
+
     public bool IsUnavailable { get; set; }
 
     /// <summary>It stands still, so the queue advances only when a test says so.</summary>
@@ -54,11 +57,12 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
     public static PastNight New() => (PastNight)Create<IDcronClient, PastNight>();
 
     /// <param name="when">A schedule, or <c>after a b</c>.</param>
-    public PastNight Job(string name, string when = "0 3 * * *", string team = "data", Pause? pause = null, string overlap = "allow")
+    public PastNight Job(string name, string when = "0 3 * * *", string team = "data", Pause? pause = null, string overlap = "allow", bool isHttp = false)
     {
         var after = when.Split(' ') is ["after", .. var parents] ? new { jobs = parents } : null;
         var schedule = after is null ? when : null;
-        var document = new { schedule, after, overlap, labels = new { team }, owner = new { name = team }, work = new { kind = "noop" } };
+        object work = isHttp ? new { kind = "http", url = "https://example.org/" } : new { kind = "noop" };
+        var document = new { schedule, after, overlap, labels = new { team }, owner = new { name = team }, work };
         Assert.True(JobDocument.TryRead(JsonSerializer.SerializeToElement(document), JobId.Of(name), out var job, out var wrong), string.Join(' ', wrong));
         jobs[job.Name] = new JobView(job, 1, Midnight.AddDays(-9), Midnight.AddDays(-9), pause, All.Window.To, [], [], []);
         foreach (var parent in (job.Schedule as AfterSchedule)?.Jobs ?? [])
@@ -119,6 +123,8 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
 
     Task<JobReadModel> IJobProjection.FreshAsync(CancellationToken cancel) => Task.FromResult(Picture);
 
+    Task<JobReadModel> IJobProjection.LatestAsync(CancellationToken cancel) => Task.FromResult(Picture);
+
     Task<JobReadModel> IJobProjection.NextAsync(JobReadModel seen, CancellationToken cancel) => throw new NotSupportedException();
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
@@ -127,6 +133,20 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
 
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         Logged.Add(formatter(state, exception));
+
+    private ImmutableArray<JobSummary> Summarize(SummaryBuilder summary)
+    {
+        foreach (var same in runs.Where(run => run.Id.Due > summary.After && run.Id.Due <= summary.Through).GroupBy(run => (run.Id.Job, run.Id.Due)))
+        {
+            if (same.ToList() is [{ Id.Suffix: "", Attempts: [{ Result.Outcome: Outcome.Succeeded }] }])
+                summary.NoteSuccess(same.Key.Job.Value, same.Key.Due.ToUnixTimeSeconds());
+            else
+                foreach (var run in same) summary.Add(run);
+        }
+
+        skips.ForEach(summary.Add);
+        return summary.Build();
+    }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
@@ -137,6 +157,8 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
                 Accounts++;
                 var range = new RecordedRange([.. runs.Where(run => run.Id.Job == job)], [.. skips.Where(skip => skip.Job == job)]);
                 return Task.FromResult<ImmutableArray<AccountingEntry>?>(Accounting.Of(jobs[job], range, from, to, Midnight.AddDays(1)));
+            case (nameof(IDcronClient.SummarizeAsync), [DateTimeOffset after, DateTimeOffset through, _]):
+                return Task.FromResult<ImmutableArray<JobSummary>?>(Summarizes ? Summarize(new SummaryBuilder(after, through)) : null);
             case (nameof(IDcronClient.FindExecutionsAsync), [ExecutionQuery query, ..]):
                 return Task.FromResult(new Page<ExecutionView>([.. runs.Where(query.Matches).Reverse().Select(run => ExecutionViews.Of(run))], null));
             case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, _]):

@@ -36,6 +36,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     private static IEnumerable<object?> Lines(RecordedRange range) => [.. range.Executions.SelectMany(e => e.Attempts), .. range.Skips, range.TrimmedThrough];
 
+    private static IEnumerable<object?> Lines(JobSummary summary) => [summary.Job, .. Summaries.LinesOf(summary)];
+
     private static async Task<IEnumerable<object?>> PagesAsync(int most, Func<string?, Task<Page<RecordedExecution>>> read)
     {
         var (lines, cursor) = (new List<object?>(), (string?)null);
@@ -115,6 +117,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
         await SameAsync(id, async s => (await s.FindAsync(id, default))?.Attempts.Cast<object?>() ?? []);
         await SameAsync((job, limit), s => PagesAsync(3, cursor => s.ListAsync(job, cursor, limit, default)));
         await SameAsync((job, from, to), async s => Lines(await s.ReadRangeAsync(job, from, to, default)));
+        if (acrossJobs) await SameAsync((from, to), async s => (await s.SummarizeAsync(from, to, default)).OrderBy(one => one.Job).SelectMany(Lines));
 
         var query = new ExecutionQuery
         {

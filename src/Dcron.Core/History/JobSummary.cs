@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+
+namespace Dcron.Core.History;
+
+/// <summary>What the history has of one job in a time range. Successes are nearly all of it, so they are reduced to their due times.</summary>
+/// <param name="Successes">Due times that have only the scheduled execution, of which every attempt succeeded. Oldest first.</param>
+/// <param name="Others">The executions of all other due times, without output and overrides; the skips; and how far the job is trimmed.</param>
+public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, RecordedRange Others)
+{
+    public static readonly RecordedRange NoOthers = new([], []);
+
+    /// <summary>The summary has no content, and the job has to be read by itself.</summary>
+    public bool IsOmitted { get; init; }
+
+    public static JobSummary Empty(JobId job) => new(job, [], NoOthers);
+
+    public static JobSummary Omitted(JobId job) => new(job, [], NoOthers) { IsOmitted = true };
+
+    /// <summary>Joins this summary with that of the range that follows it.</summary>
+    public JobSummary Then(JobSummary later)
+    {
+        if (IsOmitted || later.IsOmitted) return Omitted(Job);
+        var others = Others == NoOthers ? later.Others : new RecordedRange(
+            Others.Executions.AddRange(later.Others.Executions),
+            [.. Others.Skips.Union(later.Others.Skips).OrderBy(skip => skip.Through).ThenBy(skip => skip.After)],
+            Instants.Latest(Others.TrimmedThrough, later.Others.TrimmedThrough));
+        return new JobSummary(Job, Successes.AddRange(later.Successes), others);
+    }
+}
+
+/// <summary>Evenly spaced due times, in Unix seconds.</summary>
+public readonly record struct DueSeries(long First, long Step, int Count)
+{
+    public long Last => First + (Step * (Count - 1));
+
+    public void CopyTo(List<long> dueTimes)
+    {
+        for (var i = 0; i < Count; i++) dueTimes.Add(First + (Step * i));
+    }
+
+    /// <summary>False: the due time does not continue the series.</summary>
+    internal static bool TryExtend(ref DueSeries series, long due)
+    {
+        if (series.Count == 0) series = new DueSeries(due, 0, 1);
+        else if (due == series.Last) return true;
+        else if (series.Count == 1) series = new DueSeries(series.First, due - series.First, 2);
+        else if (due == series.Last + series.Step) series = new DueSeries(series.First, series.Step, series.Count + 1);
+        else return false;
+        return true;
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+
+namespace Dcron.Core.History;
+
+/// <summary>
+/// Collects the <see cref="JobSummary"/> of every job. A store first notes each attempt from its index, in any order, and then adds the executions
+/// of <see cref="Wanted"/>. Not thread-safe.
+/// </summary>
+/// <param name="after">Due times after this one count.</param>
+/// <param name="maxOthers">So many due times other than successes, and skips, are held in memory. Jobs with further ones are omitted.</param>
+public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through, int maxOthers = 200_000)
+{
+    private readonly Dictionary<string, Collected>.AlternateLookup<ReadOnlySpan<char>> jobs =
+        new Dictionary<string, Collected>().GetAlternateLookup<ReadOnlySpan<char>>();
+    private readonly List<(Collected Job, long Due)> wanted = [];
+    private Collected? previous;
+    private int others;
+
+    public DateTimeOffset After => after;
+
+    public DateTimeOffset Through => through;
+
+    /// <summary>The due times whose executions have to be read in full, each named by its scheduled execution.</summary>
+    public List<ExecutionId> Wanted() =>
+        [.. wanted.Where(one => !one.Job.IsOmitted).Select(one => ExecutionId.Scheduled(one.Job.Id, DateTimeOffset.FromUnixTimeSeconds(one.Due)))];
+
+    /// <summary>Notes an attempt that succeeded, of an execution without a suffix.</summary>
+    public void NoteSuccess(ReadOnlySpan<char> job, long due) => Find(job).Add(due);
+
+    /// <summary>Notes any other attempt.</summary>
+    public void NoteOther(ReadOnlySpan<char> job, long due)
+    {
+        var found = Find(job);
+        if (found.OtherDueTimes?.Contains(due) == true || !HasRoom(found)) return;
+        (found.OtherDueTimes ??= []).Add(due);
+        wanted.Add((found, due));
+    }
+
+    public void Add(RecordedExecution execution)
+    {
+        if (execution.Attempts.Any(a => a.Output.Length > 0 || a.Request is not null))
+            execution = execution with { Attempts = [.. execution.Attempts.Select(Reduce)] };
+        (Find(execution.Id.Job.Value).Executions ??= []).Add(execution);
+
+        static AttemptRecord Reduce(AttemptRecord attempt) =>
+            attempt with { Output = "", Request = attempt.Request is { } request ? request with { Overrides = RunOverrides.None } : null };
+    }
+
+    /// <summary>A skip that does not touch the range is ignored.</summary>
+    public void Add(SkipRecord skip)
+    {
+        if (skip.Through > after && skip.After < through && Find(skip.Job.Value) is var job && HasRoom(job)) (job.Skips ??= []).Add(skip);
+    }
+
+    /// <summary>Notes how far a job is trimmed. A mark before the range is ignored.</summary>
+    public void NoteTrimmed(string job, DateTimeOffset trimmed)
+    {
+        if (trimmed > after && Find(job) is var found) found.Trimmed = Instants.Latest(found.Trimmed, trimmed);
+    }
+
+    /// <summary>In no particular order.</summary>
+    public ImmutableArray<JobSummary> Build()
+    {
+        var built = ImmutableArray.CreateBuilder<JobSummary>(jobs.Dictionary.Count);
+        foreach (var job in jobs.Dictionary.Values) built.Add(job.Build());
+        return built.MoveToImmutable();
+    }
+
+    private bool HasRoom(Collected job)
+    {
+        job.IsOmitted = job.IsOmitted || ++others > maxOthers;
+        return !job.IsOmitted;
+    }
+
+    // Jobs that are due together come in the same order each time, which spares most lookups in a table that fits no CPU cache.
+    private Collected Find(ReadOnlySpan<char> name)
+    {
+        if (previous?.Successor is { } likely && name.SequenceEqual(likely.Id.Value)) return previous = likely;
+        if (!jobs.TryGetValue(name, out var job))
+        {
+            job = new Collected(JobId.Of(name.ToString()));
+            jobs.Dictionary.Add(job.Id.Value, job);
+        }
+
+        previous?.Successor = job;
+        return previous = job;
+    }
+
+    private sealed class Collected(JobId id)
+    {
+        private DueSeries latest;
+        private List<DueSeries>? earlier;
+
+        public JobId Id => id;
+        public Collected? Successor { get; set; }
+        public bool IsOmitted { get; set; }
+        public HashSet<long>? OtherDueTimes { get; set; }
+        public List<RecordedExecution>? Executions { get; set; }
+        public List<SkipRecord>? Skips { get; set; }
+        public DateTimeOffset? Trimmed { get; set; }
+
+        public void Add(long due)
+        {
+            if (DueSeries.TryExtend(ref latest, due)) return;
+            (earlier ??= []).Add(latest);
+            latest = new DueSeries(due, 0, 1);
+        }
+
+        public JobSummary Build()
+        {
+            if (IsOmitted) return JobSummary.Omitted(id);
+            if (Executions is null && Skips is null && Trimmed is null) return new JobSummary(id, Successes(), JobSummary.NoOthers);
+            Executions?.Sort((a, b) => a.Id.Due != b.Id.Due ? a.Id.Due.CompareTo(b.Id.Due) : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix));
+            var skips = (Skips ?? []).OrderBy(skip => skip.Through).ThenBy(skip => skip.After).ThenBy(skip => skip.Suffix, StringComparer.Ordinal);
+            return new JobSummary(id, Successes(), new RecordedRange([.. Executions ?? []], [.. skips], Trimmed));
+        }
+
+        private ImmutableArray<DueSeries> Successes()
+        {
+            if (latest.Count == 0) return [];
+            if (earlier is null && OtherDueTimes is null) return [latest.Step < 0 ? new DueSeries(latest.Last, -latest.Step, latest.Count) : latest];
+
+            var dueTimes = new List<long>();
+            foreach (var series in earlier ?? []) series.CopyTo(dueTimes);
+            latest.CopyTo(dueTimes);
+            dueTimes.Sort();
+            (earlier, latest) = (null, default);
+            foreach (var due in dueTimes)
+                if (OtherDueTimes?.Contains(due) != true) Add(due);
+            return latest.Count == 0 ? [] : [.. earlier ?? [], latest];
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Dcron.Core.Definitions;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>The due times of many jobs in one range, computed once for all jobs that are due at the same times. Not thread-safe.</summary>
+public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
+{
+    // They are held in memory.
+    private const int MaxOfOneJob = 500_000;
+    private const int MaxInAll = 8_000_000;
+
+    private readonly Dictionary<JobDefinition, long[]?> known = new(new SameTimes());
+    private int computed;
+
+    /// <summary>As <see cref="DueTimes.Between"/>, in Unix seconds. Null: there are too many, or a calendar may move them.</summary>
+    public long[]? Of(JobDefinition job)
+    {
+        if (job.OnExcluded != OnExcluded.Skip) return null;
+        if (known.TryGetValue(job, out var shared)) return shared;
+        if (computed > MaxInAll) return null;
+
+        var found = new List<long>();
+        foreach (var due in DueTimes.Between(job, after, through).Take(MaxOfOneJob + 1)) found.Add(due.ToUnixTimeSeconds());
+        computed += found.Count;
+        return known[job] = found.Count > MaxOfOneJob ? null : [.. found];
+    }
+
+    /// <summary>Equates jobs that are due at the same times, calendars aside.</summary>
+    internal sealed class SameTimes : IEqualityComparer<JobDefinition>
+    {
+        public bool Equals(JobDefinition? x, JobDefinition? y) =>
+            x!.StartsAt == y!.StartsAt && x.ExpiresAt == y.ExpiresAt && x.Schedule.HasSameTimesAs(y.Schedule);
+
+        public int GetHashCode(JobDefinition job) => HashCode.Combine(job.Schedule.HashOfTimes(), job.StartsAt?.UtcTicks ?? 0, job.ExpiresAt?.UtcTicks ?? 0);
+    }
+}

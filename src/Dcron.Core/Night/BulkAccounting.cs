@@ -1,0 +1,192 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Night;
+
+/// <summary>
+/// Counts a job's due times from its view and its <see cref="JobSummary"/>, with the result that <see cref="Accounting"/> gives for its whole history.
+/// Successes and trimmed due times are only counted. Where the scheduler may know more than the view and the summary, it declines.
+/// </summary>
+/// <param name="now">After the views were taken, and before the summaries were read.</param>
+/// <param name="isLive">False: the views may be outdated, so what they show as open or pending is not trusted.</param>
+public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTimeOffset now, bool isLive)
+{
+    private readonly SharedDueTimes shared = new(window.After, window.Through);
+    private readonly DateTimeOffset after = window.After, through = window.Through;
+
+    // Unix seconds, ascending; reused from job to job.
+    private readonly List<long> successes = [], missing = [];
+
+    public ScheduledJob Schedule(JobView job) =>
+        shared.Of(job.Definition) is { } all ? new(job, all, Since(all, job.CreatedAt).Length) : new(job, null, Records: 1_000);
+
+    /// <summary>Counts a job without its history, if it remembers a success for each of its due times.</summary>
+    public bool TryCountRemembered(ScheduledJob asked)
+    {
+        var (job, all, records) = asked;
+        if (records > JobState.LastKept || all is null || job.Fault is not null || job.Definition.Schedule is Schedules.AfterSchedule) return false;
+        var scheduled = Since(all, job.CreatedAt);
+        if ((job.UpdatedAt >= window.From && job.UpdatedAt != job.CreatedAt) || HasOpen(job)) return false;
+
+        var count = 0;
+        foreach (var last in job.Last)
+        {
+            if (!IsWithin(last.Execution)) continue;
+            if (!IsPlainSuccess(last) || last.Execution.Due < job.CreatedAt) return false;
+            count++;
+        }
+
+        if (count != scheduled.Length) return false;
+        tally.AddSuccesses(job.Definition, scheduled);
+        return true;
+    }
+
+    /// <returns>False: nothing was counted, and the job has to be read by itself.</returns>
+    public bool TryCount(ScheduledJob asked, JobSummary summary)
+    {
+        var (job, others) = (asked.View, summary.Others);
+        if (summary.IsOmitted || job.Fault is not null || asked.DueTimes is not { } all) return false;
+        successes.Clear();
+        foreach (var series in summary.Successes) series.CopyTo(successes);
+        if (!TryAddUnrecorded(job, others) || MayBeIncomplete(job, others)) return false;
+
+        FindMissing(Since(all, job.UpdatedAt));
+        var trimmed = others.TrimmedThrough is { } mark ? CountThrough(CollectionsMarshal.AsSpan(missing), TrimmedThrough(job, mark)) : 0;
+        if (trimmed < missing.Count || !others.Executions.IsEmpty || !others.Skips.IsEmpty || HasOpen(job))
+        {
+            if (Judge(job, others, missing[trimmed..]) is not { } fates) return false;
+            missing.RemoveRange(trimmed, missing.Count - trimmed);
+            foreach (var due in fates)
+            {
+                Remove(successes, due.Due);
+                Remove(missing, due.Due);
+            }
+
+            tally.Add(job.Definition, fates);
+        }
+
+        tally.AddSuccesses(job.Definition, CollectionsMarshal.AsSpan(successes));
+        tally.AddTrimmed(job.Definition, CollectionsMarshal.AsSpan(missing));
+        return true;
+    }
+
+    private static bool IsPlainSuccess(LastOutcome last) => last.Outcome == Outcome.Succeeded && string.IsNullOrEmpty(last.Execution.Suffix);
+
+    private static int CountThrough(ReadOnlySpan<long> dueTimes, DateTimeOffset instant) =>
+        dueTimes.BinarySearch(instant.ToUnixTimeSeconds()) is var at && at >= 0 ? at + 1 : ~at;
+
+    private static ReadOnlySpan<long> Since(long[] dueTimes, DateTimeOffset instant) => dueTimes.AsSpan(CountThrough(dueTimes, instant));
+
+    private static void Remove(List<long> dueTimes, DateTimeOffset due)
+    {
+        if (dueTimes.BinarySearch(due.ToUnixTimeSeconds()) is >= 0 and var at) dueTimes.RemoveAt(at);
+    }
+
+    private bool IsWithin(ExecutionId id) => id.Due > after && id.Due <= through;
+
+    private bool HasOpen(JobView job)
+    {
+        foreach (var open in job.Open)
+            if (IsWithin(open.Id)) return true;
+        return false;
+    }
+
+    // Later due times are pending, even if the history is trimmed beyond them.
+    private DateTimeOffset TrimmedThrough(JobView job, DateTimeOffset mark) =>
+        Instants.Earlier(Instants.Earlier(mark, job.Cursor), Instants.Earlier(now, job.Pause?.At ?? now));
+
+    // The view has the latest outcomes before the history does. A success needs no details; any other difference is for the scheduler to explain.
+    private bool TryAddUnrecorded(JobView job, RecordedRange others)
+    {
+        var added = 0;
+        foreach (var last in job.Last)
+        {
+            var id = last.Execution;
+            if (!IsWithin(id)) continue;
+            var at = successes.BinarySearch(id.Due.ToUnixTimeSeconds());
+            if (at >= 0 && IsPlainSuccess(last)) continue;
+            if (at >= 0) return false;
+
+            if (FindDue(others.Executions, id) is { } recorded)
+            {
+                if (recorded.Id != id || ExecutionViews.Decisive(recorded).Result.Outcome != last.Outcome) return false;
+            }
+            else if (now - last.At < ExecutionFacts.RecordUnderWay)
+            {
+                // With all of them unrecorded, there may be more.
+                if (!IsPlainSuccess(last) || ++added == JobState.LastKept) return false;
+                successes.Insert(~at, id.Due.ToUnixTimeSeconds());
+            }
+            else if (!(id.Due <= others.TrimmedThrough))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <returns>That execution, or else another of its due time.</returns>
+    private static RecordedExecution? FindDue(ImmutableArray<RecordedExecution> executions, ExecutionId id)
+    {
+        RecordedExecution? found = null;
+        for (var i = executions.Length - 1; i >= 0 && executions[i].Id.Due >= id.Due && found?.Id != id; i--)
+            if (executions[i].Id.Due == id.Due) found = executions[i];
+        return found;
+    }
+
+    // The scheduler still remembers what was trimmed just now. An execution that began after the view was taken may have further attempts.
+    private bool MayBeIncomplete(JobView job, RecordedRange others)
+    {
+        if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordUnderWay)) return true;
+        foreach (var execution in others.Executions)
+            foreach (var attempt in execution.Attempts)
+                if (attempt.Result.FinishedAt >= now.AddSeconds(-1) && !Knows(job, execution.Id)) return true;
+        return false;
+
+        static bool Knows(JobView job, ExecutionId id) => job.Open.Any(open => open.Id == id) || job.Last.Any(last => last.Execution == id);
+    }
+
+    private void FindMissing(ReadOnlySpan<long> scheduled)
+    {
+        missing.Clear();
+        var next = 0;
+        foreach (var due in scheduled)
+        {
+            while (next < successes.Count && successes[next] < due) next++;
+            if (next == successes.Count || successes[next] != due) missing.Add(due);
+        }
+    }
+
+    private List<DueFate>? Judge(JobView job, RecordedRange others, List<long> scheduled)
+    {
+        try
+        {
+            // A recorded success overrides a skip of its due time, but not an open execution.
+            var entries = Accounting.Of(job, others, after, through, now, scheduled: scheduled.Select(DateTimeOffset.FromUnixTimeSeconds))
+                .Where(entry => entry.Outcome == "Open" || entry.Suffix.Length > 0 || successes.BinarySearch(entry.Due.ToUnixTimeSeconds()) < 0);
+            var fates = DueFate.Of(job, entries, now).ToList();
+            return fates.Exists(NeedsScheduler) ? null : fates;
+        }
+        catch (TooManyDueTimesException)
+        {
+            return null;
+        }
+
+        // Only the scheduler and the job's nodes can say why a run has been waiting for long.
+        bool NeedsScheduler(DueFate due) => due.Entry.Outcome switch
+        {
+            "Unknown" => true,
+            "Open" => !isLive || tally.IsNotable(job.Definition, due),
+            "Pending" => !isLive,
+            _ => false,
+        };
+    }
+}
+
+/// <param name="DueTimes">Of its present schedule in the whole window, in Unix seconds; shared with other jobs. Null: they are not known.</param>
+/// <param name="Records">About how many records it has in the window, unless they are trimmed.</param>
+public readonly record struct ScheduledJob(JobView View, long[]? DueTimes, int Records);

@@ -1,0 +1,157 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Core.History;
+using Dcron.Storage.Sql;
+using Etcdserverpb;
+using Google.Protobuf;
+using Mvccpb;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>Reads all entries of <see cref="EtcdHistoryKeys.Newest"/> in a time range, for charts and summaries of all jobs.</summary>
+internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
+{
+    private const int PageSize = EtcdHistoryReader.SmallRows;
+
+    public async Task SummarizeAsync(SummaryBuilder summary, CancellationToken cancel)
+    {
+        var name = new char[JobId.MaxLength];
+        await foreach (var page in PagesAsync(summary.After.ToUnixTimeSeconds() + 1, summary.Through.ToUnixTimeSeconds(), cancel))
+            foreach (var kv in page)
+            {
+                if (!Entry.TryRead(kv, keys.Newest.Length, out var entry)) continue;
+                var job = name.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, name));
+                if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false }) summary.NoteSuccess(job, entry.Due);
+                else summary.NoteOther(job, entry.Due);
+            }
+
+        await foreach (var kv in AllAsync(keys.AllSkips, EtcdHistoryReader.Rows * 4, cancel))
+            if (EtcdHistoryValues.Skip(kv.Value) is var skip) summary.Add(skip.ToRecord(JobId.Of(skip.Job)));
+        await foreach (var kv in AllAsync(keys.Trimmed(""), PageSize, cancel))
+        {
+            var through = DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(kv.Value.Span, CultureInfo.InvariantCulture));
+            summary.NoteTrimmed(Encoding.UTF8.GetString(kv.Key.Span[keys.Trimmed("").Length..]), through);
+        }
+    }
+
+    public async Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    {
+        var (from, step, prefix) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, keys.Newest.Length);
+        var (except, exceptDue) = (asked.Except.ToHashSet(), asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet());
+
+        // The attempts of an execution are neighbours.
+        var attempts = new List<KeyValue>();
+        var length = 0;
+        await foreach (var page in PagesAsync(from, chart.End.ToUnixTimeSeconds() - 1, cancel))
+            foreach (var kv in page)
+            {
+                if (attempts.Count == 0 || !kv.Key.Span.StartsWith(attempts[0].Key.Span[..length]))
+                {
+                    if (attempts.Count > 0) Count();
+                    attempts.Clear();
+                    if ((length = Entry.LengthOfExecution(kv.Key.Span, prefix)) == 0) continue;
+                }
+
+                attempts.Add(kv);
+            }
+
+        if (attempts.Count > 0) Count();
+
+        void Count()
+        {
+            if (attempts.Count == 1 && Entry.TryRead(attempts[0], prefix, out var only) && !exceptDue.Contains(only.Due))
+            {
+                chart.Add((int)((only.Due - from) / step), only.Outcome, only.Lateness, 1);
+                return;
+            }
+
+            var execution = AttemptRow.GroupUnsorted(attempts.ConvertAll(kv => EtcdHistoryValues.Found(keys.OfEntry(kv.Key).Path, kv.Value)))[0];
+            if (!except.Contains(execution.Id)) chart.Add(execution);
+        }
+    }
+
+    private IAsyncEnumerable<KeyValue> AllAsync(ByteString start, int page, CancellationToken cancel) =>
+        reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel, page);
+
+    // For each page, etcd walks its index to the end of the requested range. Asking for the whole rest each time would take quadratic time,
+    // so a request covers only as many seconds as the page before it did. The next page is fetched while the caller reads this one.
+    private async IAsyncEnumerable<IReadOnlyList<KeyValue>> PagesAsync(long from, long through, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (from > through) yield break;
+        var (newest, seconds) = (through, 1L);
+        for (var next = FetchAsync(keys.NewestFrom(through)); next is not null;)
+        {
+            var (found, oldest) = (await next, Oldest());
+            if (found.More)
+            {
+                var reached = EtcdHistoryKeys.DueOfEntry(found.Kvs[^1].Key.Span[keys.Newest.Length..]);
+                (newest, seconds) = (reached, newest - reached + 1);
+                next = FetchAsync(EtcdHistoryKeys.After(found.Kvs[^1].Key));
+            }
+            else
+            {
+                (newest, seconds) = (oldest - 1, found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds);
+                next = newest < from ? null : FetchAsync(keys.NewestFrom(newest));
+            }
+
+            yield return found.Kvs;
+        }
+
+        long Oldest() => Math.Max(from, newest - seconds + 1);
+
+        Task<RangeResponse> FetchAsync(ByteString start) =>
+            connection.RangeAsync("Reading the history", new RangeRequest { Key = start, RangeEnd = keys.NewestFrom(Oldest() - 1), Limit = PageSize }, cancel);
+    }
+
+    /// <summary>As <see cref="EtcdHistoryValues.Found"/>, without allocations. The key is <c>TIME/a/job/due.suffix/node/number</c>.</summary>
+    private readonly ref struct Entry
+    {
+        private const int Kind = 13, JobStart = 15, DueLength = 13;
+
+        private readonly ReadOnlySpan<byte> key, value;
+
+        private Entry(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+        {
+            this.key = key;
+            this.value = value;
+            Job = key[JobStart..][..key[JobStart..].IndexOf((byte)'/')];
+        }
+
+        public ReadOnlySpan<byte> Job { get; }
+
+        public long Due => EtcdHistoryKeys.DueOfEntry(key);
+
+        public bool HasSuffix => key[JobStart + Job.Length + 1 + DueLength] != '/';
+
+        public Outcome Outcome => (Outcome)Field(2)!.Value;
+
+        /// <summary>In milliseconds, as a chart counts it for an execution with one attempt.</summary>
+        public long? Lateness => Field(3) == (long)Trigger.Backfill ? null : Field(4) - (Field(5) ?? Due * 1000);
+
+        /// <returns>False: it is the entry of a skip.</returns>
+        public static bool TryRead(KeyValue kv, int prefix, out Entry entry)
+        {
+            var key = kv.Key.Span[prefix..];
+            entry = key[Kind] == 'a' ? new Entry(key, kv.Value.Span) : default;
+            return key[Kind] == 'a';
+        }
+
+        /// <returns>The length of the part of the key that all attempts of its execution share; 0 for a skip.</returns>
+        public static int LengthOfExecution(ReadOnlySpan<byte> key, int prefix)
+        {
+            if (key[prefix + Kind] != 'a') return 0;
+            var due = prefix + JobStart + key[(prefix + JobStart)..].IndexOf((byte)'/') + 1;
+            return due + key[due..].IndexOf((byte)'/') + 1;
+        }
+
+        private long? Field(int number)
+        {
+            foreach (var range in value.Split((byte)' '))
+                if (number-- == 0) return value[range].IsEmpty ? null : long.Parse(value[range], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+            return null;
+        }
+    }
+}

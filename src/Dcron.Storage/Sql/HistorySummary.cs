@@ -1,0 +1,105 @@
+using System.Data.Common;
+using System.Globalization;
+using System.Text.Json;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>Reads the due times of all jobs for a <see cref="SummaryBuilder"/>.</summary>
+internal static class HistorySummary
+{
+    private static readonly int Parts = Math.Min(Environment.ProcessorCount, 4);
+
+    private const string Extent =
+        "SELECT (SELECT min(due) FROM dcron_attempts WHERE due >= @from), (SELECT max(due) FROM dcron_attempts WHERE due < @end)";
+
+    // One row for each second, in the order of the index and from it alone: fetching a row costs several times as much as appending a name.
+    private const string Attempts =
+        """
+        SELECT due, string_agg(CASE WHEN outcome = 1 AND suffix = '' THEN job ELSE '!' || job END, ',')
+        FROM dcron_attempts WHERE due >= @from AND due < @end GROUP BY due
+        """;
+
+    private const string Skips =
+        "SELECT job, through, after, suffix, reason, schedule, timezone, at FROM dcron_skips WHERE through > @after AND after < @through";
+
+    // A key is a due time of 13 characters and a job. CROSS JOIN keeps SQLite from scanning the table for each key.
+    private const string OfDueTimes =
+        $"""
+        SELECT {AttemptRow.Columns}, '' FROM (SELECT value AS wanted FROM (texts)) AS keys CROSS JOIN dcron_attempts
+        WHERE due = CAST(substr(wanted, 1, 13) AS bigint) AND job = substr(wanted, 14)
+        """;
+
+    public static async Task ScanAsync(HistoryDatabase database, SummaryBuilder summary, CancellationToken cancel)
+    {
+        var (after, through) = (summary.After, summary.Through);
+
+        // The builder is fastest with due times in order, so the later parts wait in memory.
+        var later = await Task.WhenAll((await SplitAsync(database, after.ToUnixTimeSeconds() + 1, through.ToUnixTimeSeconds() + 1, cancel))
+            .Select(async (part, number) =>
+            {
+                var seconds = new List<(long Due, string Jobs)>();
+                await database.ScanAsync(
+                    Attempts, number == 0 ? row => Note(summary, row.GetInt64(0), row.GetString(1)) : row => seconds.Add((row.GetInt64(0), row.GetString(1))),
+                    cancel, ("from", part.From), ("end", part.End));
+                return seconds;
+            }));
+        foreach (var (due, jobs) in later.SelectMany(seconds => seconds)) Note(summary, due, jobs);
+
+        await database.ScanAsync(
+            Skips, row => summary.Add(SkipOf(row)), cancel, ("after", after.ToUnixTimeMilliseconds()), ("through", through.ToUnixTimeMilliseconds()));
+        await database.ScanAsync(
+            "SELECT job, through FROM dcron_trimmed WHERE through > @after",
+            row => summary.NoteTrimmed(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))), cancel,
+            ("after", after.ToUnixTimeMilliseconds()));
+    }
+
+    /// <inheritdoc cref="Dcron.Actors.History.Packs.IRowStore.ReadDueTimesAsync"/>
+    public static async Task<List<RecordedExecution>> ReadDueTimesAsync(
+        HistoryDatabase database, IReadOnlyCollection<ExecutionId> dueTimes, CancellationToken cancel)
+    {
+        if (dueTimes.Count == 0) return [];
+        var keys = dueTimes.Select(id => id.Due.ToUnixTimeSeconds().ToString("0000000000000;-000000000000", CultureInfo.InvariantCulture) + id.Job.Value);
+        var query = OfDueTimes.Replace("(texts)", database.TextsOfJsonArray("@keys"), StringComparison.Ordinal);
+        var parts = await Task.WhenAll(keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parts) + 1)).Select(async some =>
+        {
+            var rows = new List<AttemptRow>(some.Length);
+            await database.ScanAsync(query, row => rows.Add(AttemptRow.Read(row)), cancel, ("keys", JsonSerializer.Serialize(some)));
+            return AttemptRow.GroupUnsorted(rows);
+        }));
+        return [.. parts.SelectMany(executions => executions)];
+    }
+
+    /// <summary>The part of the range that has attempts, in one piece for each core.</summary>
+    public static async Task<IEnumerable<(long From, long End)>> SplitAsync(HistoryDatabase database, long from, long end, CancellationToken cancel)
+    {
+        var (first, last) = (await database.QueryAsync(
+            Extent, row => row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1)), cancel, ("from", from), ("end", end)))[0];
+        var length = last - first + 1;
+        return Enumerable.Range(0, Parts).Select(i => (From: first + (length * i / Parts), End: first + (length * (i + 1) / Parts)))
+            .Where(part => part.From < part.End);
+    }
+
+    private static void Note(SummaryBuilder summary, long due, ReadOnlySpan<char> jobs)
+    {
+        foreach (var range in jobs.Split(','))
+        {
+            var job = jobs[range];
+            if (job[0] == '!') summary.NoteOther(job[1..], due);
+            else summary.NoteSuccess(job, due);
+        }
+    }
+
+    private static SkipRecord SkipOf(DbDataReader row) => new SkipRow
+    {
+        Job = row.GetString(0),
+        Through = row.GetInt64(1),
+        After = row.GetInt64(2),
+        Suffix = row.GetString(3),
+        Reason = row.GetString(4),
+        Schedule = row.GetString(5),
+        TimeZone = row.IsDBNull(6) ? null : row.GetString(6),
+        At = row.GetInt64(7),
+    }.ToRecord(JobId.Of(row.GetString(0)));
+}

@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Night;
+
+public sealed class BulkAccountingSpec
+{
+    private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2025-10-26T01:20:00Z");
+    private static readonly NightQuestion Question = new(new NightWindow("", Now.AddMinutes(-50), Now, TimeZoneInfo.Utc));
+    private static readonly NightWindow Window = Question.Window;
+
+    private Random random = new(0);
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Counts_a_job_exactly_as_its_whole_history_does(int seed)
+    {
+        random = new Random(seed);
+        var (model, tally) = (new NightTally(Question, Now), new NightTally(Question, Now));
+        var bulk = new BulkAccounting(tally, Window, Now, isLive: true);
+        var counted = 0;
+        for (var number = 0; number < 600; number++)
+        {
+            var (job, whole, recorded) = AnyJob($"job-{number}");
+            var fates = DueFate.Of(job, Accounting.Of(job, whole, Window.After, Window.Through, Now), Now).ToList();
+            model.Add(job.Definition, fates);
+
+            var middle = Window.After.AddSeconds(random.Next(3_000));
+            var summary = Summarize(job, recorded, Window.After, middle).Then(Summarize(job, recorded, middle, Window.Through));
+            if (bulk.TryCount(bulk.Schedule(job), summary)) counted++;
+            else tally.Add(job.Definition, fates);
+
+            Assert.Equal(model.Steps.Select(step => $"{number}: {step.Counts}"), tally.Steps.Select(step => $"{number}: {step.Counts}"));
+        }
+
+        Assert.Equal(model.Notable, tally.Notable);
+        Assert.Equal(model.Trimmed, tally.Trimmed);
+        Assert.Equal(model.Counts.ToString(), tally.Counts.ToString());
+        Assert.All(Enum.GetValues<Fate>().Except([Fate.Marked]), fate => Assert.NotEqual(0, model.Counts[fate]));
+        Assert.InRange(counted, 300, 599);
+    }
+
+    [Fact]
+    public void Does_not_trust_an_outdated_view_about_what_is_open()
+    {
+        var job = new JobView(Define("a", "0 * * * *"), 1, Now.AddDays(-1), Now.AddDays(-1), null, Now.AddHours(-1), [], [], []);
+
+        Assert.True(TryCount(isLive: true));
+        Assert.False(TryCount(isLive: false));
+
+        bool TryCount(bool isLive)
+        {
+            var bulk = new BulkAccounting(new NightTally(Question, Now), Window, Now, isLive);
+            return bulk.TryCount(bulk.Schedule(job), JobSummary.Empty(job.Definition.Name));
+        }
+    }
+
+    [Fact]
+    public void A_summary_omits_the_jobs_that_exceed_its_memory_bound()
+    {
+        var (builder, due) = (new SummaryBuilder(Window.After, Window.Through, maxOthers: 2), Window.Through.ToUnixTimeSeconds());
+        builder.NoteOther("a", due);
+        builder.NoteOther("b", due);
+        builder.NoteOther("b", due - 1);
+        builder.NoteSuccess("c", due);
+
+        Assert.Equal("a", Assert.Single(builder.Wanted()).Job.Value);
+        Assert.Equal(["b"], builder.Build().Where(summary => summary.IsOmitted).Select(summary => summary.Job.Value));
+    }
+
+    private static JobDefinition Define(string name, string schedule, string timezone = "UTC")
+    {
+        var document = JsonSerializer.SerializeToElement(new { schedule, timezone, work = new { kind = "noop" } });
+        Assert.True(JobDocument.TryRead(document, JobId.Of(name), out var job, out var problems), string.Join(' ', problems));
+        return job;
+    }
+
+    private T Any<T>(params T[] choices) => choices[random.Next(choices.Length)];
+
+    private JobSummary Summarize(JobView job, RecordedRange recorded, DateTimeOffset after, DateTimeOffset through)
+    {
+        var (builder, name) = (new SummaryBuilder(after, through), job.Definition.Name);
+        var executions = recorded.Executions.Where(e => e.Id.Due > after && e.Id.Due <= through).ToArray();
+        if (random.Next(2) == 0) random.Shuffle(executions);
+        foreach (var (id, outcome) in executions.SelectMany(e => e.Attempts).Select(a => (a.Id.Execution, a.Result.Outcome)))
+        {
+            if (outcome == Outcome.Succeeded && id.Suffix == "") builder.NoteSuccess(name.Value, id.Due.ToUnixTimeSeconds());
+            else builder.NoteOther(name.Value, id.Due.ToUnixTimeSeconds());
+        }
+
+        foreach (var id in builder.Wanted())
+            foreach (var execution in executions.Where(e => e.Id.Due == id.Due)) builder.Add(execution);
+        foreach (var skip in recorded.Skips) builder.Add(skip);
+        if (recorded.TrimmedThrough is { } trimmed) builder.NoteTrimmed(name.Value, trimmed);
+        return builder.Build().SingleOrDefault() ?? JobSummary.Empty(name);
+    }
+
+    /// <returns>The view, all that has ended, and the part of it that the history has.</returns>
+    private (JobView Job, RecordedRange Whole, RecordedRange Recorded) AnyJob(string name)
+    {
+        // The window has the hour that Berlin repeats.
+        var job = Define(name, Any("*/20 * * * * *", "* * * * *", "H/7 * * * *", "0,1,5 * * * * | H * * * *", "50 2 * * *"), Any("UTC", "Europe/Berlin"));
+        job = job with { ExpiresAt = Any<DateTimeOffset?>(null, null, null, Now.AddMinutes(-9)) };
+        var created = Any(Now.AddDays(-1), Now.AddDays(-1), Now.AddSeconds(-1_800.5));
+        var pause = random.Next(8) == 0 ? new Pause(Now.AddMinutes(-5), "") : null;
+        var cursor = pause?.At ?? Any(Now, Now, Now, Now.AddMinutes(-2));
+        var trimmed = Any<DateTimeOffset?>(null, null, Now.AddMinutes(-random.Next(70)));
+        var (ended, skips, open) = (new List<RecordedExecution>(), new List<SkipRecord>(), ImmutableArray.CreateBuilder<ExecutionView>());
+        var rarity = Any(12, 60, 1_000);
+        foreach (var due in DueTimes.Between(job, Instants.Later(created, Window.After), Instants.Earlier(cursor, Window.Through)))
+        {
+            var id = ExecutionId.Scheduled(job.Name, due);
+            var kind = random.Next(rarity);
+            if (kind is 0 or 1) skips.Add(new(job.Name, due.AddSeconds(-1), due, Any("no node", "paused"), job.Schedule.Text, job.Schedule.TimeZone, due));
+            if (due > Now.AddMinutes(-1) && random.Next(4) == 0) open.Add(Open(id));
+            else if (kind == 2 && random.Next(60) == 0) open.Add(Open(id));
+            if (due <= trimmed || kind == 0 || (kind == 3 && random.Next(60) == 0)) continue;
+
+            ended.Add(kind switch
+            {
+                4 or 5 or 6 => Ended(id, Trigger.Schedule, Any(Enum.GetValues<Outcome>())),
+                7 => Ended(id, Trigger.Schedule, Outcome.Failed, Any(Outcome.Failed, Outcome.Succeeded)),
+                _ => Ended(id, Trigger.Schedule, Outcome.Succeeded),
+            });
+            if (kind is 6 or 8)
+                ended.Add(Ended(id with { Suffix = "x" }, Any(Trigger.Manual, Trigger.Backfill, Trigger.After), Any(Outcome.Failed, Outcome.Succeeded)));
+        }
+
+        var closed = ended.Where(e => open.All(other => other.Id != e.Id)).TakeLast(JobState.LastKept).Reverse().ToList();
+        var last = closed.Select(e => new LastOutcome(e.Id, ExecutionViews.Of(e).Outcome!.Value, "", e.Attempts[^1].Result.FinishedAt));
+        var view = new JobView(job, 1, created, Any(created, created, Now.AddMinutes(-20)), pause, cursor, [], open.ToImmutable(), [.. last]);
+        var unrecorded = closed.Take(random.Next(3)).Where(e => Now - e.Id.Due < ExecutionFacts.RecordUnderWay);
+        return (view, new RecordedRange([.. ended], [.. skips], trimmed), new RecordedRange([.. ended.Except(unrecorded)], [.. skips], trimmed));
+
+        static ExecutionView Open(ExecutionId id) => new(id, Trigger.Schedule, 1, [new(new(id, "n1", 1), AttemptState.Running, id.Due, id.Due, null)]);
+    }
+
+    private static RecordedExecution Ended(ExecutionId id, Trigger trigger, params Outcome[] outcomes) => new(id,
+    [
+        .. outcomes.Select((outcome, i) => new AttemptRecord(
+            new AttemptId(id, "n1", i + 1), trigger, 1,
+            new AttemptResult(outcome, null, "", outcome == Outcome.Skipped ? null : id.Due, id.Due.AddSeconds(i + id.Suffix.Length)),
+            "", 0, HistoryPolicy.Default)),
+    ]);
+}
