@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.Json;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Storage.Sql;
@@ -9,9 +10,29 @@ internal static class HistoryTrimming
     private const string OfJob = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
     private const string OfJobByAge = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
 
-    public static async Task<int> TrimAsync(DbTransaction transaction, JobId job, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    /// <summary>Deletes at most so many rows of each job, and returns the jobs that may have more to delete.</summary>
+    public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
+        HistoryDatabase database, DbTransaction transaction, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most,
+        CancellationToken cancel)
     {
-        var deleted = 0;
+        // Most jobs have no skips and nothing too old. One query for all jobs saves three statements for each of those.
+        var contents = await transaction.QueryAsync(
+            $"""
+            SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
+            FROM {database.TextsOfJsonArray("@jobs")}
+            """,
+            r => new Contents(JobId.Of(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), HasSkips: !r.IsDBNull(2)),
+            cancel, ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value))));
+
+        var more = new List<JobId>();
+        foreach (var of in contents.OrderBy(of => of.Job))
+            if (await TrimAsync(transaction, of, jobs[of.Job], now, most, cancel) >= most) more.Add(of.Job);
+        return more;
+    }
+
+    private static async Task<int> TrimAsync(DbTransaction transaction, Contents of, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    {
+        var (deleted, job) = (0, of.Job);
         var name = ("job", (object)job.Value);
 
         // The newest execution that is one too many; it and all older ones go.
@@ -21,7 +42,7 @@ internal static class HistoryTrimming
         if (excess is [var (due, suffix)])
             deleted += await ThroughAsync(transaction, job, due, suffix, most, cancel);
 
-        var excessSkips = await transaction.QueryAsync(
+        var excessSkips = !of.HasSkips ? [] : await transaction.QueryAsync(
             "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep", r => r.GetInt64(0), cancel, name, ("keep", keep.Keep));
         if (excessSkips is [var through])
             deleted += await SkipsThroughAsync(transaction, job.Value, through, most - deleted, cancel);
@@ -29,10 +50,10 @@ internal static class HistoryTrimming
         if (keep.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age)
         {
             var before = now - age;
-            deleted += await AttemptsAsync(
-                transaction, OfJobByAge, most - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), ("before", before.ToUnixTimeMilliseconds()));
-            deleted += await SkipsAsync(
-                transaction, "job = @job AND at < @before ORDER BY through", most - deleted, cancel, name, ("before", before.ToUnixTimeMilliseconds()));
+            var instant = ("before", (object)before.ToUnixTimeMilliseconds());
+            if (of.OldestDue < before.ToUnixTimeSeconds())
+                deleted += await AttemptsAsync(transaction, OfJobByAge, most - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), instant);
+            if (of.HasSkips) deleted += await SkipsAsync(transaction, "job = @job AND at < @before ORDER BY through", most - deleted, cancel, name, instant);
         }
 
         return deleted;
@@ -83,4 +104,7 @@ internal static class HistoryTrimming
 
         return deleted.Count;
     }
+
+    /// <param name="OldestDue">Of its attempts, in Unix seconds; null: it has none.</param>
+    private sealed record Contents(JobId Job, long? OldestDue, bool HasSkips);
 }

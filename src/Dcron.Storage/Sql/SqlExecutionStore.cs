@@ -125,13 +125,7 @@ public sealed partial class SqlExecutionStore : IRowStore
     }
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel) =>
-        database.WriteAsync<IReadOnlyCollection<JobId>>(async transaction =>
-        {
-            var more = new List<JobId>();
-            foreach (var (job, keep) in jobs.OrderBy(j => j.Key))
-                if (await HistoryTrimming.TrimAsync(transaction, job, keep, now, most, cancel) >= most) more.Add(job);
-            return more;
-        }, cancel);
+        database.WriteAsync(transaction => HistoryTrimming.TrimAsync(database, transaction, jobs, now, most, cancel), cancel);
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
         database.WriteAsync(transaction => HistoryTrimming.TrimOlderAsync(transaction, before, most, cancel), cancel);
