@@ -287,6 +287,6 @@ public sealed class OutputFileSpec : IDisposable
     {
         var ended = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, default, run.Output) { Files = end.Files };
         return new OutputCopier(NoLogger.Instance, run.Clock, new SystemLog(Path.Combine(node.Data, "syslog")))
-            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None).WaitAsync(Runs.Deadline, TimeProvider.System);
+            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
     }
 }

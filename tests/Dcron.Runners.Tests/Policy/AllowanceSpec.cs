@@ -167,7 +167,7 @@ public sealed class AllowanceSpec : IDisposable
 
     private Task<WorkEnded> CopyAsync(Run run, NodeRules rules) =>
         new OutputCopier(NoLogger.Instance, TimeProvider.System, new SystemLog(Path.Combine(node.Data, "log")))
-            .CopyAsync(new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output), rules.Allow, CancellationToken.None);
+            .CopyAsync(new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output), rules.Allow, CancellationToken.None).AsTask();
 
     private async Task ExpectAsync(string rules, WorkSpec work, string? refusal)
     {
