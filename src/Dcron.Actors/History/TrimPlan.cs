@@ -56,7 +56,7 @@ internal sealed class TrimPlan
 
     /// <summary>Gives a turn to every job whose time has come, and forgets those that have been quiet for long.</summary>
     /// <param name="rests">Which jobs have to wait for a later plan.</param>
-    /// <param name="hasPacks">Jobs are then ordered by bucket. Otherwise those that are due together are trimmed together, since their rows share pages.</param>
+    /// <param name="hasPacks">Orders jobs by bucket. Without packs, jobs that are due together are trimmed together, since their rows share pages.</param>
     public void Plan(DateTimeOffset now, Func<JobId, bool>? rests = null, bool hasPacks = false)
     {
         isByBucket = hasPacks;
