@@ -78,6 +78,14 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         return result;
     });
 
+    /// <summary>A transaction that runs the same statements for many jobs.</summary>
+    /// <exception cref="StoreUnavailableException">Nothing was changed.</exception>
+    public Task<T> WriteManyAsync<T>(Func<ReusedCommands, Task<T>> write, CancellationToken cancel) => WriteAsync(async transaction =>
+    {
+        using var commands = new ReusedCommands(transaction);
+        return await write(commands);
+    }, cancel);
+
     /// <summary>Writes rows of the history.</summary>
     /// <exception cref="RecordRefusedException">The database works, but does not take one of them. Nothing was changed.</exception>
     /// <exception cref="StoreUnavailableException">Nothing was changed.</exception>

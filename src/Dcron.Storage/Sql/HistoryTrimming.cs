@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Text.Json;
 using Dcron.Core.Definitions;
 
@@ -12,11 +11,11 @@ internal static class HistoryTrimming
 
     /// <summary>Deletes at most so many rows of each job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
-        HistoryDatabase database, DbTransaction transaction, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most,
+        HistoryDatabase database, ReusedCommands sql, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most,
         CancellationToken cancel)
     {
         // Most jobs have no skips and nothing too old. One query for all jobs saves three statements for each of those.
-        var contents = await transaction.QueryAsync(
+        var contents = await sql.QueryAsync(
             $"""
             SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
             FROM {database.TextsOfJsonArray("@jobs")}
@@ -26,75 +25,75 @@ internal static class HistoryTrimming
 
         var more = new List<JobId>();
         foreach (var of in contents.OrderBy(of => of.Job))
-            if (await TrimAsync(transaction, of, jobs[of.Job], now, most, cancel) >= most) more.Add(of.Job);
+            if (await TrimAsync(sql, of, jobs[of.Job], now, most, cancel) >= most) more.Add(of.Job);
         return more;
     }
 
-    private static async Task<int> TrimAsync(DbTransaction transaction, Contents of, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    private static async Task<int> TrimAsync(ReusedCommands sql, Contents of, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
     {
         var (deleted, job) = (0, of.Job);
         var name = ("job", (object)job.Value);
 
         // The newest execution that is one too many; it and all older ones go.
-        var excess = await transaction.QueryAsync(
+        var excess = await sql.QueryAsync(
             "SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
             r => (Due: r.GetInt64(0), Suffix: r.GetString(1)), cancel, name, ("keep", keep.Keep));
         if (excess is [var (due, suffix)])
-            deleted += await ThroughAsync(transaction, job, due, suffix, most, cancel);
+            deleted += await ThroughAsync(sql, job, due, suffix, most, cancel);
 
-        var excessSkips = !of.HasSkips ? [] : await transaction.QueryAsync(
+        var excessSkips = !of.HasSkips ? [] : await sql.QueryAsync(
             "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep", r => r.GetInt64(0), cancel, name, ("keep", keep.Keep));
         if (excessSkips is [var through])
-            deleted += await SkipsThroughAsync(transaction, job.Value, through, most - deleted, cancel);
+            deleted += await SkipsThroughAsync(sql, job.Value, through, most - deleted, cancel);
 
         if (keep.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age)
         {
             var before = now - age;
             var instant = ("before", (object)before.ToUnixTimeMilliseconds());
             if (of.OldestDue < before.ToUnixTimeSeconds())
-                deleted += await AttemptsAsync(transaction, OfJobByAge, most - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), instant);
-            if (of.HasSkips) deleted += await SkipsAsync(transaction, "job = @job AND at < @before ORDER BY through", most - deleted, cancel, name, instant);
+                deleted += await AttemptsAsync(sql, OfJobByAge, most - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), instant);
+            if (of.HasSkips) deleted += await SkipsAsync(sql, "job = @job AND at < @before ORDER BY through", most - deleted, cancel, name, instant);
         }
 
         return deleted;
     }
 
-    public static Task<int> ThroughAsync(DbTransaction transaction, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
-        AttemptsAsync(transaction, OfJob, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
+    public static Task<int> ThroughAsync(ReusedCommands sql, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
+        AttemptsAsync(sql, OfJob, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
 
-    public static Task<int> AttemptsThroughAsync(DbTransaction transaction, string job, long due, int most, CancellationToken cancel) =>
-        AttemptsAsync(transaction, "job = @job AND due <= @due ORDER BY due, suffix", most, cancel, ("job", job), ("due", due));
+    public static Task<int> AttemptsThroughAsync(ReusedCommands sql, string job, long due, int most, CancellationToken cancel) =>
+        AttemptsAsync(sql, "job = @job AND due <= @due ORDER BY due, suffix", most, cancel, ("job", job), ("due", due));
 
-    public static Task<int> SkipsThroughAsync(DbTransaction transaction, string job, long through, int most, CancellationToken cancel) =>
-        SkipsAsync(transaction, "job = @job AND through <= @through ORDER BY through", most, cancel, ("job", job), ("through", through));
+    public static Task<int> SkipsThroughAsync(ReusedCommands sql, string job, long through, int most, CancellationToken cancel) =>
+        SkipsAsync(sql, "job = @job AND through <= @through ORDER BY through", most, cancel, ("job", job), ("through", through));
 
-    public static async Task<int> TrimOlderAsync(DbTransaction transaction, DateTimeOffset before, int most, CancellationToken cancel)
+    public static async Task<int> TrimOlderAsync(ReusedCommands sql, DateTimeOffset before, int most, CancellationToken cancel)
     {
         var instant = ("before", (object)before.ToUnixTimeMilliseconds());
-        var deleted = await AttemptsAsync(transaction, "due < @due AND finished < @before ORDER BY due", most, cancel, instant, ("due", before.ToUnixTimeSeconds() + 1));
-        return deleted + await SkipsAsync(transaction, "at < @before ORDER BY at", most - deleted, cancel, instant);
+        var deleted = await AttemptsAsync(sql, "due < @due AND finished < @before ORDER BY due", most, cancel, instant, ("due", before.ToUnixTimeSeconds() + 1));
+        return deleted + await SkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
     }
 
     private static Task<int> AttemptsAsync(
-        DbTransaction transaction, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        DeleteAsync(transaction, "dcron_attempts", "job, due, suffix, node, number", "due * 1000", which, most, cancel, parameters);
+        ReusedCommands sql, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+        DeleteAsync(sql, "dcron_attempts", "job, due, suffix, node, number", "due * 1000", which, most, cancel, parameters);
 
     private static Task<int> SkipsAsync(
-        DbTransaction transaction, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        DeleteAsync(transaction, "dcron_skips", "job, through, after, suffix", "through", which, most, cancel, parameters);
+        ReusedCommands sql, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+        DeleteAsync(sql, "dcron_skips", "job, through, after, suffix", "through", which, most, cancel, parameters);
 
     private static async Task<int> DeleteAsync(
-        DbTransaction transaction, string table, string key, string due, string which, int most, CancellationToken cancel, (string Name, object Value)[] parameters)
+        ReusedCommands sql, string table, string key, string due, string which, int most, CancellationToken cancel, (string Name, object Value)[] parameters)
     {
         if (most <= 0) return 0;
-        var deleted = await transaction.QueryAsync(
+        var deleted = await sql.QueryAsync(
             $"DELETE FROM {table} WHERE ({key}) IN (SELECT {key} FROM {table} WHERE {which} LIMIT @most) RETURNING job, {due}",
             r => (Job: r.GetString(0), Due: r.GetInt64(1)), cancel, [.. parameters, ("most", most)]);
 
         // In the order of the key, so that two nodes that trim at once wait for each other and do not deadlock.
         foreach (var job in deleted.GroupBy(d => d.Job).OrderBy(g => g.Key, StringComparer.Ordinal))
         {
-            await transaction.ExecuteAsync(
+            await sql.ExecuteAsync(
                 """
                 INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)
                 ON CONFLICT (job) DO UPDATE SET through = excluded.through WHERE excluded.through > dcron_trimmed.through

@@ -40,7 +40,7 @@ internal static class SqlCommands
         return rows;
     }
 
-    private static DbCommand Command(this DbTransaction transaction, string sql, (string Name, object Value)[] parameters)
+    public static DbCommand Command(this DbTransaction transaction, string sql, (string Name, object Value)[] parameters)
     {
         var command = transaction.Connection!.Command(sql, parameters);
         command.Transaction = transaction;

@@ -38,11 +38,11 @@ public sealed partial class SqlExecutionStore
             r => (JobId.Of(r.GetString(0)), ((int)r.GetInt64(1), r.GetInt64(2))), cancel)).ToDictionary();
 
     public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IReadOnlyCollection<ExecutionId> newest, int most, CancellationToken cancel) =>
-        database.WriteAsync<IReadOnlyCollection<JobId>>(async transaction =>
+        database.WriteManyAsync<IReadOnlyCollection<JobId>>(async sql =>
         {
             var more = new List<JobId>();
             foreach (var id in newest.OrderBy(id => id.Job))
-                if (await HistoryTrimming.ThroughAsync(transaction, id.Job, id.Due.ToUnixTimeSeconds(), id.Suffix, most, cancel) >= most) more.Add(id.Job);
+                if (await HistoryTrimming.ThroughAsync(sql, id.Job, id.Due.ToUnixTimeSeconds(), id.Suffix, most, cancel) >= most) more.Add(id.Job);
             return more;
         }, cancel);
 

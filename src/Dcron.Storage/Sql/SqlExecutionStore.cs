@@ -125,10 +125,10 @@ public sealed partial class SqlExecutionStore : IRowStore
     }
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel) =>
-        database.WriteAsync(transaction => HistoryTrimming.TrimAsync(database, transaction, jobs, now, most, cancel), cancel);
+        database.WriteManyAsync(sql => HistoryTrimming.TrimAsync(database, sql, jobs, now, most, cancel), cancel);
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
-        database.WriteAsync(transaction => HistoryTrimming.TrimOlderAsync(transaction, before, most, cancel), cancel);
+        database.WriteManyAsync(sql => HistoryTrimming.TrimOlderAsync(sql, before, most, cancel), cancel);
 
     public string LowSpace => database.LowSpace;
 

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Dcron.Actors.History;
 using Dcron.Core.History;
 
@@ -18,7 +17,7 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
     private long packedWhenMeasured;
 
     /// <summary>Changes at most that many rows, and returns how many it changed.</summary>
-    private delegate Task<int> Change(DbTransaction transaction, int most, CancellationToken cancel);
+    private delegate Task<int> Change(ReusedCommands sql, int most, CancellationToken cancel);
 
     public HistoryEviction? Last { get; private set; }
 
@@ -48,17 +47,17 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
         var changes = new Queue<(Change Apply, long RowCost)>(losers.SelectMany(each => ChangesOf(each.Job, each.Entries, each.Cut)));
         while (changes.Count > 0)
         {
-            await database.WriteAsync(transaction => StepAsync(transaction, changes, cancel), cancel);
+            await database.WriteManyAsync(sql => StepAsync(sql, changes, cancel), cancel);
             Last = HistoryEviction.OfJobs(clock.GetUtcNow(), limit, names);
         }
     }
 
-    private static async Task<bool> StepAsync(DbTransaction transaction, Queue<(Change Apply, long RowCost)> changes, CancellationToken cancel)
+    private static async Task<bool> StepAsync(ReusedCommands sql, Queue<(Change Apply, long RowCost)> changes, CancellationToken cancel)
     {
         for (var budget = BytesPerStep; budget > 0 && changes.TryPeek(out var change);)
         {
             var most = (int)Math.Max(1, budget / change.RowCost);
-            var changed = await change.Apply(transaction, most, cancel);
+            var changed = await change.Apply(sql, most, cancel);
             if (changed < most) changes.Dequeue();
             budget -= StatementCost + (changed * change.RowCost);
         }
@@ -70,17 +69,17 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
     {
         var rowCost = Math.Max(LeastRowCost, job.Largest);
         if (Newest(cut.Records.., entry => entry.IsRun) is { } run)
-            yield return ((transaction, most, cancel) => HistoryTrimming.AttemptsThroughAsync(transaction, job.Name, run / 1000, most, cancel), rowCost);
+            yield return ((sql, most, cancel) => HistoryTrimming.AttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel), rowCost);
         if (Newest(cut.Outputs..cut.Records, entry => entry.OutputBytes > 0) is { } output)
             yield return (RemoveOutput(job.Name, job.OldestOutput / 1000, output / 1000), rowCost);
         if (Newest(cut.Records.., entry => !entry.IsRun) is { } skip)
-            yield return ((transaction, most, cancel) => HistoryTrimming.SkipsThroughAsync(transaction, job.Name, skip, most, cancel), LeastRowCost);
+            yield return ((sql, most, cancel) => HistoryTrimming.SkipsThroughAsync(sql, job.Name, skip, most, cancel), LeastRowCost);
 
         long? Newest(Range range, Func<HistoryEntry, bool> matches) => entries[range].Where(matches).Max(entry => (long?)entry.Due);
     }
 
     // Each call continues where the last one ended, instead of passing the same rows again.
-    private Change RemoveOutput(string job, long from, long through) => async (transaction, most, cancel) =>
+    private Change RemoveOutput(string job, long from, long through) => async (sql, most, cancel) =>
     {
         const string key = "job, due, suffix, node, number";
         var hasOutput = $"octet_length(output) > {limit.OutputRemoved.Length}";
@@ -90,7 +89,7 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
             {hasOutput} AND ({key}) IN (
               SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
             """;
-        var changed = await transaction.QueryAsync(
+        var changed = await sql.QueryAsync(
             $"{database.ReplaceOutput(which)} RETURNING due", r => r.GetInt64(0), cancel,
             ("job", job), ("from", from), ("through", through), ("most", most), ("output", limit.OutputRemoved));
         if (changed.Count > 0) from = changed.Max();

@@ -1,0 +1,30 @@
+using System.Data.Common;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>Runs the statements that one transaction repeats for many jobs. SQLite takes longer to compile such a statement than to run it.</summary>
+internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
+{
+    private readonly Dictionary<string, DbCommand> commands = [];
+
+    public Task<List<T>> QueryAsync<T>(
+        string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+        Command(sql, parameters).RowsAsync(read, cancel);
+
+    /// <summary>Returns the number of rows that the statement changed.</summary>
+    public Task<int> ExecuteAsync(string sql, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+        Command(sql, parameters).ExecuteNonQueryAsync(cancel);
+
+    public void Dispose()
+    {
+        foreach (var command in commands.Values) command.Dispose();
+    }
+
+    // It does not call Prepare: PostgreSQL's prepared statements belong to a session, which PgBouncer exchanges between transactions.
+    private DbCommand Command(string sql, (string Name, object Value)[] parameters)
+    {
+        if (!commands.TryGetValue(sql, out var command)) return commands[sql] = transaction.Command(sql, parameters);
+        foreach (var (name, value) in parameters) command.Parameters[name].Value = value;
+        return command;
+    }
+}
