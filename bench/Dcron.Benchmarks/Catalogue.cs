@@ -13,6 +13,8 @@ internal static class Catalogue
             s => Calls(s, Burst(s), CallTiming(s))),
         new("aged", "1,000 HTTP jobs, each due every second, once the history has a million runs and is being trimmed", $"{Timed} --store",
             s => Calls(s, s.Jobs(20, 1000).Select(jobs => new Workload("aged", jobs, Period: 1, IsBurst: false)), s.Timing(1100, 300)), OnlyByName: true),
+        new("trimming", "spread, with every job trimmed after each of its runs: the worst case for the history", $"{Timed} --store",
+            s => Calls(s, Spread(s).Select(work => work with { Name = "trimming", KeepEvery = 1 }), CallTiming(s)), OnlyByName: true),
         new("soak", "30 minutes of spread, burst, aged and shell jobs: whether memory, descriptors, disk and lateness level off", "--seconds --settle",
             s => [new Soak(s.Short, s.Timing(15, 1800, shortSeconds: 3))], OnlyByName: true),
         new("fires", "1,000, 10,000 and 20,000 no-op jobs, each due every second: lateness, CPU, bytes, memory", $"{Timed} --store",
@@ -63,8 +65,9 @@ internal static class Catalogue
 
     private static IEnumerable<Workload> Burst(Size s) => s.Jobs(20, 20_000).Select(jobs => Minutely(s, "burst", jobs, isBurst: true));
 
-    // A job keeps one run and has run twice before the window, so as many runs are trimmed in the window as are recorded.
-    private static Workload Minutely(Size s, string name, int jobs, bool isBurst) => new(name, jobs, s.Short ? 1 : 60, isBurst) { Keep = 1 };
+    // With the default retention, these jobs would first be trimmed after 17 hours, and then each once an hour. So every seventh keeps only one
+    // run, and is trimmed every minute from its second run on. Seven shares no factor with the jobs' seconds or their errors.
+    private static Workload Minutely(Size s, string name, int jobs, bool isBurst) => new(name, jobs, s.Short ? 1 : 60, isBurst) { Keep = 1, KeepEvery = 7 };
 
     private static Timing CallTiming(Size s) => s.Timing(125, 60);
 

@@ -11,10 +11,13 @@ internal sealed class Metrics(string[] lines, long at)
         new((await node.Http.GetStringAsync("metrics")).Split('\n'), TimeProvider.System.GetTimestamp());
 
     /// <summary>By how much a counter has grown each second, over all its series or those with this among their labels.</summary>
-    public double RateSince(Metrics before, string name, string label = "")
+    public double RateSince(Metrics before, string name, string label = "") =>
+        GrowthSince(before, name, label) / TimeProvider.System.GetElapsedTime(before.at, at).TotalSeconds;
+
+    public double GrowthSince(Metrics before, string name, string label = "")
     {
         if (!Values(name, label).Any()) throw new BenchException($"the node has no metric {name} {label}");
-        return (Values(name, label).Sum() - before.Values(name, label).Sum()) / TimeProvider.System.GetElapsedTime(before.at, at).TotalSeconds;
+        return Values(name, label).Sum() - before.Values(name, label).Sum();
     }
 
     private IEnumerable<double> Values(string name, string label) => lines

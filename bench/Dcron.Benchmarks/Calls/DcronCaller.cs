@@ -24,7 +24,8 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
         Workload.JobName(job),
         $$"""
         {"schedule": "{{work.CronSeconds(job)}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
-         "overlap": "skip", "history": {"keep": {{work.Keep}} }, "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.PathOf(job)}}"} }
+         "overlap": "skip", "history": {"keep": {{work.KeepOf(job)}} },
+         "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.PathOf(job)}}"} }
         """.ReplaceLineEndings("")));
 
     public async Task<bool> StartAsync(Workload work, string receiverUrl)

@@ -43,6 +43,7 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
 
         var window = timing.NextWindow();
         await window.BeginsAsync();
+        var before = await Metrics.ReadAsync(node);
         var samples = await SampleAsync(node, receiver, workloads, window, report);
         var third = samples.Count / 3;
         foreach (var gauge in Gauges)
@@ -53,12 +54,19 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
         }
 
         await window.EndsAsync();
+        long missing = 0;
         foreach (var work in workloads)
         {
             var arrivals = await receiver.ReadAsync(work, window);
-            report.Add($"{work.Name}: calls missing", arrivals.Missing, exactly: 0);
+            report.Add($"{work.Name}: calls missing", arrivals.Missing);
             report.Add($"{work.Name}: calls repeated", arrivals.Repeats, exactly: 0);
+            missing += arrivals.Missing;
         }
+
+        // A burst can delay a job that is due every second into its next due time, which the job's overlap policy then skips.
+        var skipped = (await Metrics.ReadAsync(node)).GrowthSince(before, "dcron_executions_ended_total", "Skipped");
+        report.Add("executions recorded as skipped", skipped);
+        report.Add("calls missing without such a record", Math.Max(0, missing - skipped), exactly: 0);
 
         report.Add("shell: runs of one job left in the history", (await History.StartsAsync(node, "shell-0")).Count(start => start.Length > 0), atLeast: 1);
     }

@@ -5,15 +5,21 @@ namespace Dcron.Benchmarks;
 /// <param name="IsBurst">All are due in the first second of the period. Otherwise they are spread evenly.</param>
 internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
 {
+    private const int DefaultKeep = 1000;
+
     /// <summary>The number of the first job, so that several workloads can share a node.</summary>
     public int First { get; init; }
 
-    /// <summary>The jobs' <c>history.keep</c>.</summary>
-    public int Keep { get; init; } = 1000;
+    /// <summary>The <c>history.keep</c> of every job whose number is a multiple of <see cref="KeepEvery"/>. The others have the default.</summary>
+    public int Keep { get; init; } = DefaultKeep;
+
+    public int KeepEvery { get; init; } = 1;
 
     public IEnumerable<int> Numbers => Enumerable.Range(First, Jobs);
 
     public bool Has(int job) => job >= First && job < First + Jobs;
+
+    public int KeepOf(int job) => job % KeepEvery == 0 ? Keep : DefaultKeep;
 
     public static string JobName(int job) => $"call-{job:000000}";
 
