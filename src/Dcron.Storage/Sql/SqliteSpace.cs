@@ -8,8 +8,8 @@ internal static class SqliteSpace
     // Less is soon used again.
     private const long LeastFree = 8L << 20;
 
-    // Writes wait meanwhile.
-    private const long MaxPerStep = 64L << 20, MaxRewritten = 256L << 20;
+    // Writes wait meanwhile, and the pages that a step moves pass through the write-ahead log.
+    private const long MaxPerStep = 16L << 20, MaxRewritten = 256L << 20;
 
     private const long Incremental = 2;
 
@@ -26,7 +26,9 @@ internal static class SqliteSpace
         if (!isIncremental && size - free > MaxRewritten) return false;
 
         await RunAsync(isIncremental ? $"PRAGMA incremental_vacuum({MaxPerStep / pageSize})" : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM");
-        await RunAsync("PRAGMA wal_checkpoint(PASSIVE)");
+
+        // The log would otherwise keep its size, and with it the space that was just freed. It does not wait for readers.
+        await RunAsync("PRAGMA wal_checkpoint(TRUNCATE)");
         return isIncremental && free > MaxPerStep;
 
         // An incremental vacuum frees one page for each row that is read.

@@ -26,18 +26,30 @@ public sealed class SqliteSpaceSpec : IDisposable
         if (isOfEarlierRelease) await CreateWithoutAutoVacuumAsync();
         await using var store = SqlExecutionStore.OnSqlite(folder);
         await store.InitializeAsync(Cancel);
-        var output = new string('x', 200_000);
-        var records = Enumerable.Range(0, 200).Select(minute => new AttemptRecord(
-            new AttemptId(ExecutionId.Scheduled(Job, Noon.AddMinutes(minute)), "n1", 1), Trigger.Schedule, 1,
-            new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon), output, 0, HistoryPolicy.Default)).ToList();
-        await store.WriteAsync(records, [], Cancel);
-        await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Job] = new(1, null) }, Noon, 1000, Cancel);
+        var last = await WriteAndTrimAsync(store);
         Assert.InRange(new FileInfo(File).Length, 30 << 20, long.MaxValue);
 
         await store.TidyAsync(Cancel);
 
-        Assert.InRange(new FileInfo(File).Length, 1, 1 << 20);
-        Assert.Equal(output, Assert.Single((await store.FindAsync(records[^1].Id.Execution, Cancel))!.Attempts).Output);
+        Assert.InRange(new DirectoryInfo(folder).GetFiles().Sum(file => file.Length), 1, 5 << 20);
+        Assert.Equal(last.Output, Assert.Single((await store.FindAsync(last.Id.Execution, Cancel))!.Attempts).Output);
+    }
+
+    [Fact]
+    public async Task Returning_space_neither_waits_for_a_reader_nor_fails_it()
+    {
+        await using var store = SqlExecutionStore.OnSqlite(folder);
+        await store.InitializeAsync(Cancel);
+        var last = await WriteAndTrimAsync(store);
+        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await connection.OpenAsync(Cancel);
+        await using var command = connection.Command("SELECT output FROM dcron_attempts", []);
+        await using var reader = await command.ExecuteReaderAsync(Cancel);
+
+        await store.TidyAsync(Cancel);
+
+        Assert.True(await reader.ReadAsync(Cancel));
+        Assert.Equal(last.Output, reader.GetString(0));
     }
 
     [Theory]
@@ -49,6 +61,18 @@ public sealed class SqliteSpaceSpec : IDisposable
         Assert.Equal(warns, SqliteSpace.Warning(File, freeMiB << 20, totalMiB << 20).Contains($"only {freeMiB} MiB free", StringComparison.Ordinal));
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    /// <summary>Writes 40 MB, and returns the only record that is left.</summary>
+    private static async Task<AttemptRecord> WriteAndTrimAsync(SqlExecutionStore store)
+    {
+        var output = new string('x', 200_000);
+        var records = Enumerable.Range(0, 200).Select(minute => new AttemptRecord(
+            new AttemptId(ExecutionId.Scheduled(Job, Noon.AddMinutes(minute)), "n1", 1), Trigger.Schedule, 1,
+            new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon), output, 0, HistoryPolicy.Default)).ToList();
+        await store.WriteAsync(records, [], Cancel);
+        await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Job] = new(1, null) }, Noon, 1000, Cancel);
+        return records[^1];
+    }
 
     private async Task CreateWithoutAutoVacuumAsync()
     {
