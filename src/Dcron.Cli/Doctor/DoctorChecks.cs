@@ -15,7 +15,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         ("scheduler", "Start a node with the scheduler role. After a crash, a standby takes over within seconds."),
         ("journal", "Check the store (disk, database or etcd) and the log of the active scheduler."),
         ("store", "See docs/operate/etcd.md for recovery steps."),
-        ("history", "Check the history store (disk, database or etcd). Jobs still run, but their history is missing or incomplete."),
+        ("history", "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md."),
         ("settings", "Use the same values for these settings on all nodes, and reload or restart the nodes that you change."),
         ("format", "Check the store (disk, database or etcd) and this node's connection to it."),
     ];

@@ -48,7 +48,7 @@ internal static class ExecutionOutput
             var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.Display(stored)}" : null;
             if (attempt.Output is null || (output.Length == 0 && reason is not null))
                 terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}){reason ?? "."}");
-            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were truncated from the middle of the output.");
+            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes of the output are not stored.");
         }
     }
 

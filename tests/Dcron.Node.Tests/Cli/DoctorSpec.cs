@@ -171,7 +171,7 @@ public sealed class DoctorSpec
 
         Assert.Equal(0, run.ExitCode);
         Assert.Matches(@"store +warning +etcd is 95 % full\. See docs/operate/etcd\.md", run.Out);
-        Assert.Matches(@"history +warning +12 records were refused\. Check the history store", run.Out);
+        Assert.Matches(@"history +warning +12 records were refused\. Jobs still run, but their history may be incomplete", run.Out);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class ViewCommandsSpec
         var run = await server.RunAsync("execution", "output", "a.20261124T070000Z");
 
         Assert.Equal((0, "a\tb\nno end"), (run.ExitCode, run.Out));
-        Assert.Contains("7 bytes were truncated", run.Error);
+        Assert.Contains("7 bytes of the output are not stored", run.Error);
     }
 
     [Fact]
