@@ -90,7 +90,7 @@ internal sealed class SqliteHistory : HistoryDatabase
     {
         var disk = new DriveInfo(Path.GetDirectoryName(file)!);
         LowSpace = SqliteSpace.Warning(file, disk.AvailableFreeSpace, disk.TotalSize);
-        for (var hasMore = true; hasMore;)
+        for (var (isFirst, hasMore) = (true, true); hasMore; isFirst = false)
         {
             await writer.WaitAsync(cancel);
             try
@@ -98,7 +98,7 @@ internal sealed class SqliteHistory : HistoryDatabase
                 hasMore = await ExplainedAsync(async () =>
                 {
                     await using var connection = await OpenAsync(cancel);
-                    return await SqliteSpace.ReclaimAsync(connection, cancel);
+                    return await SqliteSpace.ReclaimAsync(connection, isFirst, cancel);
                 });
             }
             finally

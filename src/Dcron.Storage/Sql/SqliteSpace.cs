@@ -14,11 +14,12 @@ internal static class SqliteSpace
     private const long Incremental = 2;
 
     /// <summary>Takes one step, outside any transaction. Returns whether another is needed.</summary>
-    public static async Task<bool> ReclaimAsync(DbConnection connection, CancellationToken cancel)
+    /// <param name="isFirst">Only the first step asks whether the space is worth it, so that the last one leaves no remainder.</param>
+    public static async Task<bool> ReclaimAsync(DbConnection connection, bool isFirst, CancellationToken cancel)
     {
         var pageSize = await RunAsync("PRAGMA page_size");
         var (size, free) = (await RunAsync("PRAGMA page_count") * pageSize, await RunAsync("PRAGMA freelist_count") * pageSize);
-        if (free < Math.Max(LeastFree, size / 10)) return false;
+        if (isFirst && free < Math.Max(LeastFree, size / 10)) return false;
 
         var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;
 

@@ -31,7 +31,7 @@ public sealed class SqliteSpaceSpec : IDisposable
 
         await store.TidyAsync(Cancel);
 
-        Assert.InRange(new DirectoryInfo(folder).GetFiles().Sum(file => file.Length), 1, 5 << 20);
+        Assert.InRange(new DirectoryInfo(folder).GetFiles().Sum(file => file.Length), 1, 1 << 20);
         Assert.Equal(last.Output, Assert.Single((await store.FindAsync(last.Id.Execution, Cancel))!.Attempts).Output);
     }
 
