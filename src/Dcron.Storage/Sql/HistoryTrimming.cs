@@ -70,7 +70,8 @@ internal static class HistoryTrimming
     public static async Task<int> TrimOlderAsync(ReusedCommands sql, DateTimeOffset before, int most, CancellationToken cancel)
     {
         var instant = ("before", (object)before.ToUnixTimeMilliseconds());
-        var deleted = await AttemptsAsync(sql, "due < @due AND finished < @before ORDER BY due", most, cancel, instant, ("due", before.ToUnixTimeSeconds() + 1));
+        var deleted = await AttemptsAsync(
+            sql, "due < @due AND finished < @before ORDER BY due", most, cancel, instant, ("due", before.ToUnixTimeSeconds() + 1));
         return deleted + await SkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
     }
 
