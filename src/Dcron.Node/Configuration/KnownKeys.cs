@@ -22,6 +22,8 @@ internal sealed class KnownKeys
         ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),
         ["dcron.alerts.repeat"] = Expected.Text, // A duration or off; AlertSettingsReader checks it.
         ["dcron.history.store"] = Expected.OneOf("auto", "sql", "etcd"),
+        ["dcron.history.etcd.max-size"] = Expected.ByteSize with { Example = "256MiB" },
+        ["dcron.history.sql.max-size"] = Expected.ByteSize with { Example = "10GiB" },
         ["dcron.store.etcd.client-port"] = Expected.Between(1, 65535),
         ["dcron.store.etcd.peer-port"] = Expected.Between(1, 65535),
         ["dcron.store.etcd.snapshots"] = Expected.Between(0, 1000),
@@ -77,7 +79,18 @@ internal sealed class KnownKeys
     {
         var section = this.reference.All.Any(s => HoconPath.IsUnder(s.Path, setting.Path));
         var message = section ? $"is a section, not a value ({setting.Origin})" : $"unknown setting ({setting.Origin})";
-        return new Problem(setting.Path, Nearest(setting.Path) is { } nearest && !section ? $"{message}; did you mean {nearest}?" : message);
+        return new Problem(setting.Path, Suggest(setting.Path) is { } meant && !section ? $"{message}; did you mean {meant}?" : message);
+    }
+
+    // A key that only lacks one section takes more edits than an unrelated key beside it, so it is looked for first.
+    private string? Suggest(string path)
+    {
+        var typed = HoconPath.Split(path);
+        var longer = this.reference.All.Select(s => s.Path).Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
+        return longer.Count > 0 ? string.Join(" or ", longer) : Nearest(path);
+
+        bool HasOneMoreSection(List<string> known) =>
+            Enumerable.Range(0, known.Count - 1).Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
     }
 
     private bool IsOpen(string path) => this.reference.All.Any(s => s.IsEmptySection && (s.Path == path || HoconPath.IsUnder(path, s.Path)));

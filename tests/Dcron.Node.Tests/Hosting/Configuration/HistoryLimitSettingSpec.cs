@@ -26,4 +26,13 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     [InlineData("99999999999999999999B")]
     public void Rejects_what_is_too_small_too_large_or_no_size(string text) =>
         Assert.Contains("dcron.history.sql.max-size", Assert.Single(loading.Set($"dcron.history.sql.max-size={text}").Problems()), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("sql", "10GiB")]
+    [InlineData("etcd", "256MiB")]
+    public void The_error_for_a_size_without_a_unit_gives_an_example_within_the_range(string store, string example) =>
+        Assert.EndsWith(
+            $"expected a size in bytes with a unit (B, KiB, MiB, GiB) (for example: {example})",
+            Assert.Single(loading.Set($"dcron.history.{store}.max-size=10").Problems()),
+            StringComparison.Ordinal);
 }

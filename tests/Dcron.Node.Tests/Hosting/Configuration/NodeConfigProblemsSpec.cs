@@ -9,6 +9,9 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [Theory]
     [InlineData("dcron.htpp.port=1", "dcron.htpp.port: unknown setting (--set); did you mean dcron.http.port?")]
     [InlineData("dcron.scheduler.arm-ahed=1s", "dcron.scheduler.arm-ahed: unknown setting (--set); did you mean dcron.scheduler.arm-ahead?")]
+    [InlineData("dcron.max-running=1", "dcron.max-running: unknown setting (--set); did you mean dcron.executor.max-running?")]
+    [InlineData("dcron.history.max-size=1GiB",
+        "dcron.history.max-size: unknown setting (--set); did you mean dcron.history.etcd.max-size or dcron.history.sql.max-size?")]
     [InlineData("dcron.quite.something.else.altogether=1", "dcron.quite.something.else.altogether: unknown setting (--set)")]
     [InlineData("http.port=1", "http.port: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.http.port)")]
     [InlineData("dcron.http=1", "dcron.http: is a section, not a value (--set)")]
