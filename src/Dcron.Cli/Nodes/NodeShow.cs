@@ -39,8 +39,8 @@ internal static class NodeShow
         facts.Add("roles", string.Join(", ", node.Roles));
         facts.Add("tags", node.Tags.Text());
         if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Line(drained.At, until: null, drained.By, drained.Reason));
-        var limit = node.MaxRequests is { } requests ? $"{node.MaxRunning} commands and {requests} requests" : $"{node.MaxRunning}";
-        facts.Add("load", piped: "holds", node.Running is null ? "" : $"{node.Running} running (limit {limit}), {node.Queued} queued, {node.Armed} armed");
+        var load = node.Running is { } running ? $"{running} running ({Slots(node, running)}), {node.Queued} queued, {node.Armed} armed" : "";
+        facts.Add("load", piped: "holds", load);
         facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : "");
         facts.Add("warning", node.Warning);
         facts.Add("crontabs", string.Join('\n', NodeProblems.Split(node.Problems?.GetValueOrDefault("crontabs"))));
@@ -52,5 +52,16 @@ internal static class NodeShow
         if (grid.Count == 0) return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
+    }
+
+    private static string Slots(NodeResponse node, int running)
+    {
+        if (node.MaxRequests is not { } most) return $"limit {node.MaxRunning}";
+
+        // The count of requests is up to a second older than the total.
+        var requests = Math.Min(running, node.RunningRequests ?? 0);
+        return requests == 0
+            ? $"limit {node.MaxRunning} commands and {most} requests"
+            : $"{running - requests} of {node.MaxRunning} commands, {requests} of {most} requests";
     }
 }

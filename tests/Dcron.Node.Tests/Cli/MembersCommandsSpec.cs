@@ -23,16 +23,19 @@ public sealed class MembersCommandsSpec
         Assert.Matches(@"backup\.20261124T020000Z +1 +running", run.Out);
     }
 
-    [Fact]
-    public async Task Shows_both_limits_of_a_node_with_request_slots()
+    [Theory]
+    [InlineData(3, 0, "3 running (limit 200 commands and 2000 requests)")]
+    [InlineData(900, 897, "900 running (3 of 200 commands, 897 of 2000 requests)")]
+    [InlineData(5, 897, "5 running (0 of 200 commands, 5 of 2000 requests)")]
+    public async Task Shows_both_pools_of_a_node_with_request_slots(int running, int requests, string load)
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
-            """
-            {"name":"n1","address":"h:1","roles":["executor"],"tags":{},"status":"up","armed":1,"running":900,"queued":0,"maxRunning":200,
-             "maxRequests":2000,"runningRequests":897,"attempts":[]}
+            $$"""
+            {"name":"n1","address":"h:1","roles":["executor"],"tags":{},"status":"up","armed":1,"running":{{running}},"queued":0,"maxRunning":200,
+             "maxRequests":2000,"runningRequests":{{requests}},"attempts":[]}
             """));
 
-        Assert.Contains("900 running (limit 200 commands and 2000 requests)", (await server.RunAsync("node", "show", "n1")).Out);
+        Assert.Contains(load, (await server.RunAsync("node", "show", "n1")).Out);
     }
 
     [Fact]
