@@ -54,14 +54,10 @@ internal static class NodeShow
         grid.Print(terminal);
     }
 
-    private static string Slots(NodeResponse node, int running)
+    private static string Slots(NodeResponse node, int running) => node switch
     {
-        if (node.MaxRequests is not { } most) return $"limit {node.MaxRunning}";
-
-        // The count of requests is up to a second older than the total.
-        var requests = Math.Min(running, node.RunningRequests ?? 0);
-        return requests == 0
-            ? $"limit {node.MaxRunning} commands and {most} requests"
-            : $"{running - requests} of {node.MaxRunning} commands, {requests} of {most} requests";
-    }
+        { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.SlotUsage(running, node.MaxRunning, requests, most),
+        { MaxRequests: { } most } => $"limit {node.MaxRunning} commands and {most} requests",
+        _ => $"limit {node.MaxRunning}",
+    };
 }

@@ -57,9 +57,12 @@ public sealed record NodeView(
     public int RunningRequests { get; init; }
 
     /// <summary>As in "3 of 200". Request slots are mentioned only while some are in use.</summary>
-    public string SlotUsage(int running) => MaxRunning is not { } most ? $"{running}"
-        : Math.Min(running, RunningRequests) is > 0 and var requests
-            ? $"{running - requests} of {most} command slots and {requests} of {MaxRequests} request slots"
+    public string SlotUsage(int running) => SlotUsage(running, MaxRunning, RunningRequests, MaxRequests);
+
+    /// <summary>The count of requests may be a second older than the total, so it is capped at the total.</summary>
+    public static string SlotUsage(int running, int? maxRunning, int runningRequests, int maxRequests) => maxRunning is not { } most ? $"{running}"
+        : Math.Min(running, runningRequests) is > 0 and var requests
+            ? $"{running - requests} of {most} command slots and {requests} of {maxRequests} request slots"
         : $"{running} of {most}";
 
     /// <summary>How full its fuller pool of slots is, from 0 to 100.</summary>

@@ -25,8 +25,8 @@ public sealed class MembersCommandsSpec
 
     [Theory]
     [InlineData(3, 0, "3 running (limit 200 commands and 2000 requests)")]
-    [InlineData(900, 897, "900 running (3 of 200 commands, 897 of 2000 requests)")]
-    [InlineData(5, 897, "5 running (0 of 200 commands, 5 of 2000 requests)")]
+    [InlineData(900, 897, "900 running (3 of 200 command slots and 897 of 2000 request slots)")]
+    [InlineData(5, 897, "5 running (0 of 200 command slots and 5 of 2000 request slots)")]
     public async Task Shows_both_pools_of_a_node_with_request_slots(int running, int requests, string load)
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
