@@ -70,8 +70,17 @@ internal sealed class KnownKeys
         return new Problem(setting.Path, $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is invalid: expected {expected.What}", expected.Example);
     }
 
-    /// <summary>The known key that looks most like this one; null: none looks like it.</summary>
-    public string? Nearest(string path) => NearestWord.Of(path, this.reference.All.Select(s => s.Path));
+    /// <summary>The known key that looks most like this one, or several joined by "or"; null: none looks like it.</summary>
+    public string? Nearest(string path)
+    {
+        // A key that only lacks one section takes more edits than an unrelated key beside it, so it is looked for first.
+        var (typed, paths) = (HoconPath.Split(path), this.reference.All.Select(s => s.Path));
+        var longer = paths.Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
+        return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Of(path, paths);
+
+        bool HasOneMoreSection(List<string> known) =>
+            Enumerable.Range(0, known.Count - 1).Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
+    }
 
     private static Expected OrAuto(Expected value) => value with { What = $"{value.What}, or auto", Accepts = text => text == "auto" || value.Accepts(text) };
 
@@ -79,18 +88,7 @@ internal sealed class KnownKeys
     {
         var section = this.reference.All.Any(s => HoconPath.IsUnder(s.Path, setting.Path));
         var message = section ? $"is a section, not a value ({setting.Origin})" : $"unknown setting ({setting.Origin})";
-        return new Problem(setting.Path, Suggest(setting.Path) is { } meant && !section ? $"{message}; did you mean {meant}?" : message);
-    }
-
-    // A key that only lacks one section takes more edits than an unrelated key beside it, so it is looked for first.
-    private string? Suggest(string path)
-    {
-        var typed = HoconPath.Split(path);
-        var longer = this.reference.All.Select(s => s.Path).Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
-        return longer.Count > 0 ? string.Join(" or ", longer) : Nearest(path);
-
-        bool HasOneMoreSection(List<string> known) =>
-            Enumerable.Range(0, known.Count - 1).Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
+        return new Problem(setting.Path, Nearest(setting.Path) is { } meant && !section ? $"{message}; did you mean {meant}?" : message);
     }
 
     private bool IsOpen(string path) => this.reference.All.Any(s => s.IsEmptySection && (s.Path == path || HoconPath.IsUnder(path, s.Path)));

@@ -14,6 +14,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
         "dcron.history.max-size: unknown setting (--set); did you mean dcron.history.etcd.max-size or dcron.history.sql.max-size?")]
     [InlineData("dcron.quite.something.else.altogether=1", "dcron.quite.something.else.altogether: unknown setting (--set)")]
     [InlineData("http.port=1", "http.port: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.http.port)")]
+    [InlineData("max-running=1", "max-running: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.executor.max-running)")]
     [InlineData("dcron.http=1", "dcron.http: is a section, not a value (--set)")]
     public void Refuses_an_unknown_key_and_names_the_nearest(string option, string problem) =>
         Assert.Contains(problem, loading.Set(option).Problems());
