@@ -31,7 +31,7 @@ public sealed class FireCostSpec
 
         // This placement keeps them on the path that jobs with an ordinary schedule take.
         var (work, target) = (new { kind = "http", url }, new { place = "round-robin" });
-        await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 60_000, 8000);
+        await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 45_000, 4000);
     }
 
     private static async Task AssertCostAsync(int count, Func<int, object> job, int mostAllocated, int mostWritten)
