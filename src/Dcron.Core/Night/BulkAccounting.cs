@@ -138,10 +138,11 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
         return found;
     }
 
-    // The scheduler still remembers what was trimmed just now. An execution that began after the view was taken may have further attempts.
+    // The scheduler still remembers what was trimmed just now, which matters unless the view's outcomes reach back further than its memory.
+    // An execution that began after the view was taken may have further attempts.
     private bool MayBeIncomplete(JobView job, RecordedRange others)
     {
-        if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordUnderWay)) return true;
+        if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordUnderWay) && !HasAllRecentOutcomes(job)) return true;
         foreach (var execution in others.Executions)
             foreach (var attempt in execution.Attempts)
                 if (attempt.Result.FinishedAt >= now.AddSeconds(-1) && !Knows(job, execution.Id)) return true;
@@ -149,6 +150,8 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
 
         static bool Knows(JobView job, ExecutionId id) => job.Open.Any(open => open.Id == id) || job.Last.Any(last => last.Execution == id);
     }
+
+    private bool HasAllRecentOutcomes(JobView job) => isLive && job.Last is [.., var oldest] && now - oldest.At > ExecutionFacts.RecordUnderWay;
 
     private void FindMissing(ReadOnlySpan<long> scheduled)
     {

@@ -64,6 +64,22 @@ public sealed class BulkAccountingSpec
         }
     }
 
+    [Theory]
+    [InlineData(30, true, true)]
+    [InlineData(30, false, false)]
+    [InlineData(10, true, false)]
+    public void Counts_a_job_that_was_just_trimmed_if_its_view_has_every_outcome_of_the_last_minute(int interval, bool isLive, bool isCounted)
+    {
+        var (definition, created) = (Define("a", $"*/{interval} * * * * *"), Now.AddDays(-1));
+        var ids = DueTimes.Between(definition, Window.After, Window.Through).Reverse().Select(due => ExecutionId.Scheduled(definition.Name, due)).ToList();
+        var last = ids.Take(JobState.LastKept).Select(id => new LastOutcome(id, Outcome.Succeeded, "", id.Due));
+        var job = new JobView(definition, 1, created, created, null, Now, [], [], [.. last]);
+        var recorded = new RecordedRange([Ended(ids[0], Trigger.Schedule, Outcome.Succeeded)], [], TrimmedThrough: ids[1].Due);
+        var bulk = new BulkAccounting(new NightTally(Question, Now), Window, Now, isLive);
+
+        Assert.Equal(isCounted, bulk.TryCount(bulk.Schedule(job), Summarize(job, recorded, Window.After, Window.Through)));
+    }
+
     [Fact]
     public void A_summary_omits_the_jobs_that_exceed_its_memory_bound()
     {
@@ -104,16 +120,17 @@ public sealed class BulkAccountingSpec
         return builder.Build().SingleOrDefault() ?? JobSummary.Empty(name);
     }
 
-    /// <returns>The view, all that has ended, and the part of it that the history has.</returns>
+    /// <returns>The view, what the history and the scheduler know together, and the part of it that the history has.</returns>
     private (JobView Job, RecordedRange Whole, RecordedRange Recorded) AnyJob(string name)
     {
         // The window has the hour that Berlin repeats.
-        var job = Define(name, Any("*/20 * * * * *", "* * * * *", "H/7 * * * *", "0,1,5 * * * * | H * * * *", "50 2 * * *"), Any("UTC", "Europe/Berlin"));
+        var schedule = Any("*/5 * * * * *", "*/20 * * * * *", "* * * * *", "H/7 * * * *", "0,1,5 * * * * | H * * * *", "50 2 * * *");
+        var job = Define(name, schedule, Any("UTC", "Europe/Berlin"));
         job = job with { ExpiresAt = Any<DateTimeOffset?>(null, null, null, Now.AddMinutes(-9)) };
         var created = Any(Now.AddDays(-1), Now.AddDays(-1), Now.AddSeconds(-1_800.5));
         var pause = random.Next(8) == 0 ? new Pause(Now.AddMinutes(-5), "") : null;
         var cursor = pause?.At ?? Any(Now, Now, Now, Now.AddMinutes(-2));
-        var trimmed = Any<DateTimeOffset?>(null, null, Now.AddMinutes(-random.Next(70)));
+        var trimmed = Any<DateTimeOffset?>(null, null, Now.AddMinutes(-random.Next(70)), Now.AddSeconds(-random.Next(120)));
         var (ended, skips, open) = (new List<RecordedExecution>(), new List<SkipRecord>(), ImmutableArray.CreateBuilder<ExecutionView>());
         var rarity = Any(12, 60, 1_000);
         foreach (var due in DueTimes.Between(job, Instants.Later(created, Window.After), Instants.Earlier(cursor, Window.Through)))
@@ -123,7 +140,7 @@ public sealed class BulkAccountingSpec
             if (kind is 0 or 1) skips.Add(new(job.Name, due.AddSeconds(-1), due, Any("no node", "paused"), job.Schedule.Text, job.Schedule.TimeZone, due));
             if (due > Now.AddMinutes(-1) && random.Next(4) == 0) open.Add(Open(id));
             else if (kind == 2 && random.Next(60) == 0) open.Add(Open(id));
-            if (due <= trimmed || kind == 0 || (kind == 3 && random.Next(60) == 0)) continue;
+            if (kind == 0 || (kind == 3 && random.Next(60) == 0)) continue;
 
             ended.Add(kind switch
             {
@@ -139,7 +156,11 @@ public sealed class BulkAccountingSpec
         var last = closed.Select(e => new LastOutcome(e.Id, ExecutionViews.Of(e).Outcome!.Value, "", e.Attempts[^1].Result.FinishedAt));
         var view = new JobView(job, 1, created, Any(created, created, Now.AddMinutes(-20)), pause, cursor, [], open.ToImmutable(), [.. last]);
         var unrecorded = closed.Take(random.Next(3)).Where(e => Now - e.Id.Due < ExecutionFacts.RecordUnderWay);
-        return (view, new RecordedRange([.. ended], [.. skips], trimmed), new RecordedRange([.. ended.Except(unrecorded)], [.. skips], trimmed));
+        var known = ended.Where(e => !(e.Id.Due <= trimmed) || (IsRemembered(e) && open.All(other => other.Id != e.Id))).ToList();
+        var recorded = known.Except(unrecorded).Where(e => !(e.Id.Due <= trimmed));
+        return (view, new RecordedRange([.. known], [.. skips], trimmed), new RecordedRange([.. recorded], [.. skips], trimmed));
+
+        static bool IsRemembered(RecordedExecution e) => Now - e.Attempts[^1].Result.FinishedAt < ExecutionFacts.RecordUnderWay;
 
         static ExecutionView Open(ExecutionId id) => new(id, Trigger.Schedule, 1, [new(new(id, "n1", 1), AttemptState.Running, id.Due, id.Due, null)]);
     }
