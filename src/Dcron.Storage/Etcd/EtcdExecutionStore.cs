@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.History;
@@ -49,7 +48,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         scan = new EtcdHistoryScan(connection, keys, reader);
         search = new EtcdHistorySearch(connection, keys, reader, scan);
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
-        eviction = new EtcdHistoryEviction(connection, keys, reader, trimming, sizeLimit);
+        eviction = new EtcdHistoryEviction(connection, keys, scan, trimming, sizeLimit);
         packs = new EtcdPackStore(connection, keys, reader, schema, sizeLimit);
         unmeasured = maxBytes;
     }
@@ -121,15 +120,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         ExplainedAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel) =>
-        ExplainedAsync<IReadOnlyCollection<JobId>>(async () =>
-        {
-            var more = new ConcurrentBag<JobId>();
-            await Parallel.ForEachAsync(jobs, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel }, async (job, c) =>
-            {
-                if (await trimming.TrimAsync(job.Key, job.Value, now, most, c) >= most) more.Add(job.Key);
-            });
-            return [.. more];
-        });
+        ExplainedAsync(() => trimming.TrimAsync(jobs, now, most, cancel));
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
         ExplainedAsync(() => trimming.TrimOlderAsync(before, most, cancel));

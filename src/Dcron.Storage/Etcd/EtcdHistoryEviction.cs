@@ -7,7 +7,7 @@ namespace Dcron.Storage.Etcd;
 
 /// <summary>Keeps the attempts and skips in etcd within a size, by the plan of <see cref="HistoryShares"/>.</summary>
 internal sealed class EtcdHistoryEviction(
-    EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryTrimming trimming, HistoryLimit limit)
+    EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryScan scan, EtcdHistoryTrimming trimming, HistoryLimit limit)
 {
     private const string What = "Trimming the history";
 
@@ -48,7 +48,7 @@ internal sealed class EtcdHistoryEviction(
     private async Task<List<JobHistory>> MeasureAsync(CancellationToken cancel)
     {
         var jobs = new Dictionary<string, JobHistory>(StringComparer.Ordinal);
-        await foreach (var kv in reader.KeysAsync(keys.Newest, EtcdHistoryKeys.EndOf(keys.Newest), descending: false, cancel, EtcdHistoryReader.SmallRows))
+        await foreach (var kv in scan.EntriesAsync(cancel))
         {
             var (isSkip, path) = keys.OfEntry(kv.Key);
             var ((name, due), size) = (EtcdHistoryKeys.DueOf(isSkip, path), EtcdHistoryValues.SizeOf(kv.Value).Size);

@@ -11,7 +11,7 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Reads all entries of <see cref="EtcdHistoryKeys.Newest"/> in a time range, for charts and summaries of all jobs.</summary>
+/// <summary>Reads all entries of <see cref="EtcdHistoryKeys.Newest"/> in a time range, for charts, summaries and the size of all jobs.</summary>
 internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const int PageSize = EtcdHistoryReader.SmallRows;
@@ -72,6 +72,10 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             if (!except.Contains(execution.Id)) chart.Add(execution);
         }
     }
+
+    /// <summary>Of all due times, newest first.</summary>
+    public IAsyncEnumerable<KeyValue> EntriesAsync(CancellationToken cancel) =>
+        PagesAsync(DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
 
     private IAsyncEnumerable<KeyValue> AllAsync(ByteString start, int page, CancellationToken cancel) =>
         reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel, page);

@@ -14,18 +14,31 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     private const string What = "Trimming the history";
     private const int RowsPerTransaction = 40;
     private const int MarksPerTransaction = 100;
+    private const int JobsPerTransaction = 20;
     private const int AtOnce = 4;
     private const int MaxTurns = 10;
 
-    /// <returns>How many rows were deleted.</returns>
-    public async Task<int> TrimAsync(JobId job, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    /// <summary>Deletes at most so many rows of each job, and returns the jobs that may have more to delete.</summary>
+    public async Task<IReadOnlyCollection<JobId>> TrimAsync(
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
     {
-        var doomed = await ExcessAsync(job.Value, keep.Keep, most, cancel);
-        if (doomed.Count < most) doomed.AddRange(await ExcessSkipsAsync(job.Value, keep.Keep, most - doomed.Count, cancel));
-        if (doomed.Count < most && keep.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age)
-            doomed.AddRange(await TooOldAsync(job.Value, now - age, doomed, most - doomed.Count, cancel));
-        await DeleteAsync(doomed, cancel);
-        return doomed.Count;
+        var more = new List<JobId>();
+
+        // etcd copies its buffer of recent writes for each request that reads, so jobs share their requests.
+        foreach (var some in jobs.Chunk(JobsPerTransaction))
+        {
+            var doomed = new List<TrimCandidate>();
+            foreach (var ((job, keep), contents) in some.Zip(await ContentsAsync(some.Select(job => job.Key.Value), cancel)))
+            {
+                var ofJob = await ExpiredAsync(contents, keep, now, most, cancel);
+                if (ofJob.Count >= most) more.Add(job);
+                doomed.AddRange(ofJob);
+            }
+
+            await DeleteAsync(doomed, cancel);
+        }
+
+        return more;
     }
 
     /// <summary>Deletes each of these executions and the older ones of its job.</summary>
@@ -63,20 +76,45 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     /// <summary>Deletes what these keys of <see cref="EtcdHistoryKeys.Newest"/> stand for.</summary>
     public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) => DeleteAsync([.. entries.Select(entry => Of(entry))], cancel);
 
-    // The newest that are to be kept are counted off; what comes before them goes.
-    private async Task<List<TrimCandidate>> ExcessAsync(string job, int keep, int most, CancellationToken cancel)
+    private async Task<IEnumerable<Contents>> ContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
     {
-        var start = keys.Attempts(job);
-        var executions = new List<string>();
-        await foreach (var kv in reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel, EtcdHistoryReader.SmallRows, keysOnly: true))
+        var (names, request) = (jobs.ToList(), new TxnRequest());
+        foreach (var job in names)
         {
-            var execution = EtcdHistoryKeys.ExecutionOf(kv.Key);
-            if (executions.Count == 0 || executions[^1] != execution) executions.Add(execution);
+            request.Read(FirstKeys(keys.Attempts(job), EtcdHistoryReader.Rows));
+            request.Read(FirstKeys(keys.Skips(job), 1));
         }
 
-        if (executions.Count <= keep) return [];
-        var end = keep == 0 ? EtcdHistoryKeys.EndOf(start) : ByteString.CopyFromUtf8(executions[^keep] + "/");
-        return await AttemptsAsync(start, end, _ => true, most, cancel);
+        var found = (await connection.TxnAsync(What, request, cancel)).Responses;
+        return names.Select((job, i) => new Contents(job, found[2 * i].ResponseRange, HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0));
+
+        static RangeRequest FirstKeys(ByteString start, int limit) =>
+            new() { Key = start, RangeEnd = EtcdHistoryKeys.EndOf(start), Limit = limit, KeysOnly = true };
+    }
+
+    private async Task<List<TrimCandidate>> ExpiredAsync(Contents of, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    {
+        var doomed = await ExcessAsync(of, keep.Keep, most, cancel);
+        if (doomed.Count < most && of.HasSkips) doomed.AddRange(await ExcessSkipsAsync(of.Job, keep.Keep, most - doomed.Count, cancel));
+        if (doomed.Count >= most || keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age) return doomed;
+
+        var hasOldAttempts = of.FirstAttempts.Kvs is [var oldest, ..] && EtcdHistoryKeys.IdOf(keys.PathOfAttempt(oldest.Key)).Due < now - age;
+        if (hasOldAttempts || of.HasSkips) doomed.AddRange(await TooOldAsync(of.Job, now - age, doomed, most - doomed.Count, cancel));
+        return doomed;
+    }
+
+    // The newest that are to be kept are counted off; what comes before them goes.
+    private async Task<List<TrimCandidate>> ExcessAsync(Contents of, int keep, int most, CancellationToken cancel)
+    {
+        var attempts = of.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
+        if (of.FirstAttempts.More)
+        {
+            var (start, end) = (EtcdHistoryKeys.After(attempts[^1]), EtcdHistoryKeys.EndOf(keys.Attempts(of.Job)));
+            await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, EtcdHistoryReader.SmallRows, keysOnly: true)) attempts.Add(kv.Key);
+        }
+
+        var excess = attempts.GroupBy(EtcdHistoryKeys.ExecutionOf).SkipLast(keep).SelectMany(execution => execution).Take(most);
+        return [.. excess.Select(keys.PathOfAttempt).Select(path => new TrimCandidate(false, path, keys.NewestOf(false, path)))];
     }
 
     private async Task<List<TrimCandidate>> ExcessSkipsAsync(string job, int keep, int most, CancellationToken cancel)
@@ -164,6 +202,9 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         throw new StoreUnavailableException(
             $"Several nodes are trimming the etcd history of {marks[0].Job} and other jobs concurrently. Retrying in a minute.");
     }
+
+    /// <param name="FirstAttempts">The first page of the keys of its attempts.</param>
+    private sealed record Contents(string Job, RangeResponse FirstAttempts, bool HasSkips);
 
     private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString Entry);
 }
