@@ -5,6 +5,7 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.History;
 using Dcron.Core.Night;
 using Dcron.Core.Work;
 
@@ -123,29 +124,35 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
             yield return $"Not counted (too much history to read): {NightWords.Names([.. tally.Unread])}. "
                 + "Choose a shorter period, or filter by label or owner.";
         if (quarantined.Count > 0) yield return $"Quarantined (not run and not counted): {NightWords.Names(quarantined)}.";
-        if (tally.Trimmed.Count > 0) yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not cover the whole period.";
+        if (tally.Trimmed.Count > 0)
+            yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not cover the whole period. Retention has removed older runs.";
         if (unlisted > 0) yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
     }
 
-    // The latest failures of every job are read first. One that is not read goes with the next of its job that ended for the same recorded reason.
+    // The latest failures of every job are read first. One that is not read, or whose output retention has removed,
+    // goes with the next of its job that ended for the same recorded reason.
     private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(
         List<DueFate> notable, JobReadModel jobs, NightCensus? census, CancellationToken cancel)
     {
         var series = notable.Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
             .OrderByDescending(due => due.Due).ThenBy(due => due.Job).GroupBy(due => (due.Job, due.Entry.Reason)).ToList();
         var read = series.SelectMany(one => one.Take(OutputsOfOneJob).Index()).OrderBy(one => one.Index).Take(MaxOutputs).Select(one => one.Item);
-        var found = new Dictionary<ExecutionId, Diagnosis?>();
+        var (found, withoutOutput) = (new Dictionary<ExecutionId, Diagnosis?>(), new Dictionary<ExecutionId, Diagnosis>());
         foreach (var some in read.Chunk(NightCensus.AtOnce))
             foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value)))))
-                if (run is not null && RunComparison.Deciding(run, due.Entry.Node) is { } attempt)
-                    found[due.Place] = Diagnosis.Of(attempt, IsHttp(due.Job));
+            {
+                if (run is null || RunComparison.Deciding(run, due.Entry.Node) is not { } attempt) continue;
+                if (attempt.Output is { } output && !HistoryLimit.IsOutputRemoved(output)) found[due.Place] = Diagnosis.Of(attempt, IsHttp(due.Job));
+                else withoutOutput[due.Place] = Diagnosis.Of(attempt with { Output = null }, IsHttp(due.Job));
+            }
+
         foreach (var one in series)
         {
             Diagnosis? later = null;
             foreach (var due in one)
             {
                 if (found.TryGetValue(due.Place, out var own)) later = own;
-                else if (later is not null) found[due.Place] = later;
+                else if ((later ??= withoutOutput.GetValueOrDefault(due.Place)) is not null) found[due.Place] = later;
             }
         }
 

@@ -4,6 +4,8 @@ namespace Dcron.Core.History;
 /// <param name="Setting">Its name in the configuration, for messages.</param>
 public sealed record HistoryLimit(string Setting, long Bytes)
 {
+    private const string RemovedPrefix = "[output removed: the history reached ";
+
     /// <summary>How much a node may write before it measures the history again. An eviction also frees this much extra, so that evictions are rare.</summary>
     public long Slack => Bytes / 20;
 
@@ -11,7 +13,9 @@ public sealed record HistoryLimit(string Setting, long Bytes)
     public long ForPacks => Bytes / 2;
 
     /// <summary>Replaces evicted output. ASCII, so its length is its size.</summary>
-    public string OutputRemoved => $"[output removed: the history reached {Setting}]\n";
+    public string OutputRemoved => $"{RemovedPrefix}{Setting}]\n";
+
+    public static bool IsOutputRemoved(string output) => output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
 
     public static HistoryLimit InEtcd(long bytes) => new("dcron.history.etcd.max-size", bytes);
 

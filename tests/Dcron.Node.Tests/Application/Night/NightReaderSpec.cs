@@ -1,6 +1,7 @@
 using Dcron.Application.Night;
 using Dcron.Application.Search;
 using Dcron.Core.Definitions;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
 using Dcron.Core.Primitives;
@@ -36,6 +37,21 @@ public sealed class NightReaderSpec
             report.Groups.Select(NightWords.Sentence));
         Assert.Equal("Due Mon 20 Oct 03:00 · rerun Mon 20 Oct 04:00 · on n1", report.Groups[3].Circumstances(PastNight.All.Window));
         Assert.Equal([50, 1, 0, 0, 0, 0], report.Groups.Select(group => group.Reruns.Length));
+    }
+
+    [Fact]
+    public async Task A_failure_whose_output_was_removed_is_grouped_with_the_next_failure_of_its_job()
+    {
+        var removed = HistoryLimit.InSql(1).OutputRemoved;
+        night.Job("a", "0 1-3 * * *").Ended("a", Failed, removed, hour: 1).Ended("a", Failed, "boom", hour: 2).Ended("a", Failed, "boom", hour: 3)
+            .Job("b").Ended("b", Failed, removed).Job("c").Ended("c", Failed, removed);
+        night.JustTrimmed.Add(PastNight.Id("a", 2));
+
+        var report = await night.ReadAsync();
+
+        Assert.Equal(
+            ["`a` failed (3 scheduled runs): boom.", "`b` failed: exit code 1.", "`c` failed: exit code 1."],
+            report.Groups.Select(NightWords.Sentence).Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -39,6 +39,9 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
     /// <summary>False: as during an upgrade from a release without summaries.</summary>
     public bool Summarizes { get; set; } = true;
 
+    /// <summary>Executions that the history has lost, while the scheduler still remembers them without their output.</summary>
+    public HashSet<ExecutionId> JustTrimmed { get; } = [];
+
     public bool IsUnavailable { get; set; }
 
     /// <summary>It stands still, so the queue advances only when a test says so.</summary>
@@ -162,7 +165,8 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
             case (nameof(IDcronClient.FindExecutionsAsync), [ExecutionQuery query, ..]):
                 return Task.FromResult(new Page<ExecutionView>([.. runs.Where(query.Matches).Reverse().Select(run => ExecutionViews.Of(run))], null));
             case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, _]):
-                return Task.FromResult(ExecutionViews.Of(runs.Single(run => run.Id == id)));
+                var found = ExecutionViews.Of(runs.Single(run => run.Id == id));
+                return Task.FromResult(JustTrimmed.Contains(id) ? ExecutionFacts.Of(recorded: null, open: null, closed: found) : found);
             case (nameof(IDcronClient.FindJobAsync), [JobId job, _]):
                 return Task.FromResult(jobs.GetValueOrDefault(job));
             case (nameof(IDcronClient.SendAsync), [JobCommand command, _]):
