@@ -10,7 +10,7 @@ internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) 
 
 /// <summary>
 /// Which jobs' history to trim next: those that wrote since. A job's turn comes when it has written a tenth of what it keeps, or an hour
-/// after it wrote, so that a job due every second is not trimmed every minute for the sake of sixty rows.
+/// after it wrote, so that a job due every second is not trimmed every minute for the sake of sixty rows. A short maximum age shortens that hour.
 /// </summary>
 internal sealed class TrimPlan
 {
@@ -65,7 +65,7 @@ internal sealed class TrimPlan
         {
             if (entry.HasTurn) continue;
             if (entry.Rows == 0 && now - entry.Since > Quiet) written.Remove(job);
-            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= AtLatest)) due.Add(job);
+            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= LongestWait(entry.Keep))) due.Add(job);
         }
 
         var ready = due.Where(job => rests?.Invoke(job) != true);
@@ -112,6 +112,8 @@ internal sealed class TrimPlan
 
         turns.Clear();
     }
+
+    private static TimeSpan LongestWait(HistoryPolicy keep) => keep.MaxAge / 10 is { } tenth && tenth < AtLatest ? tenth : AtLatest;
 
     private void Enqueue(JobId job, Written entry)
     {

@@ -30,6 +30,17 @@ public sealed class TrimPlanSpec
         Assert.True(TurnAt(Noon.AddMinutes(60)));
     }
 
+    [Theory]
+    [InlineData(20, 2)]
+    [InlineData(7_200, 720)]
+    [InlineData(86_400, 3_600)]
+    public void A_job_waits_at_most_a_tenth_of_its_maximum_age(int maxAge, int wait)
+    {
+        plan.Wrote(Attempt(0, keep: new HistoryPolicy(1_000, TimeSpan.FromSeconds(maxAge))), Noon);
+        Assert.False(TurnAt(Noon.AddSeconds(wait - 1)));
+        Assert.True(TurnAt(Noon.AddSeconds(wait)));
+    }
+
     [Fact]
     public void A_job_that_is_reviewed_has_one_turn_with_its_new_limits()
     {
