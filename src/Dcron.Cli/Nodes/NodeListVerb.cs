@@ -24,7 +24,7 @@ internal static class NodeListVerb
         var watching = new Watching();
         return new Verb(
             "list",
-            "Lists nodes with their address, status, roles, tags and attempt counts.",
+            "Lists nodes with their address, status, roles, tags and attempt counts. Armed includes queued attempts.",
             "dcron node list --tag dc=eu --group-by rack",
             options,
             (parsed, session, cancel) =>

@@ -52,6 +52,7 @@ internal static class NodeShow
         if (grid.Count == 0) return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
+        if (node.Running + node.Queued + node.Armed is { } total && total > grid.Count) terminal.Note($"Showing the first {grid.Count} of {total} attempts.");
     }
 
     private static string Slots(NodeResponse node, int running) => node switch

@@ -24,6 +24,20 @@ public sealed class MembersCommandsSpec
     }
 
     [Theory]
+    [InlineData(0, "")]
+    [InlineData(1500, "Showing the first 1 of 1501 attempts.")]
+    public async Task Says_when_a_node_has_more_attempts_than_are_listed(int queued, string note)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200,
+            $$"""
+            {"name":"n1","address":"h:1","roles":["executor"],"tags":{},"status":"up","armed":0,"running":1,"queued":{{queued}},"maxRunning":1,
+             "attempts":[{"executionId":"backup.20261124T020000Z","job":"backup","attempt":1,"state":"running","startAt":"2026-11-24T02:00:00Z"}]}
+            """));
+
+        Assert.Equal(note, (await server.RunAsync("node", "show", "n1")).Error.Trim());
+    }
+
+    [Theory]
     [InlineData(3, 0, "3 running (limit 200 commands and 2000 requests)")]
     [InlineData(900, 897, "900 running (3 of 200 command slots and 897 of 2000 request slots)")]
     [InlineData(5, 897, "5 running (0 of 200 command slots and 5 of 2000 request slots)")]
