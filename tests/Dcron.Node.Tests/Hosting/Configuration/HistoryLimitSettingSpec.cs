@@ -32,7 +32,7 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     [InlineData("etcd", "256MiB")]
     public void The_error_for_a_size_without_a_unit_gives_an_example_within_the_range(string store, string example) =>
         Assert.EndsWith(
-            $"expected a size in bytes with a unit (B, KiB, MiB, GiB) (for example: {example})",
+            $"expected a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number (for example: {example})",
             Assert.Single(loading.Set($"dcron.history.{store}.max-size=10").Problems()),
             StringComparison.Ordinal);
 }
