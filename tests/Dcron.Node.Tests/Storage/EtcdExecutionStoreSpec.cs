@@ -54,6 +54,18 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     }
 
     [Fact]
+    public async Task Measures_a_history_of_several_pages_whose_due_times_span_a_century()
+    {
+        await using var store = Store(maxBytes: 200_000);
+        var dueTimes = Enumerable.Range(-4_500, 10_500).Select(i => Noon.AddDays(4 * i)).ToList();
+        await store.WriteAsync([.. dueTimes.Select(due => Attempt(due))], [], Cancel);
+
+        var kept = (await store.ListAsync(Backup, null, dueTimes.Count, Cancel)).Items;
+        Assert.InRange(kept.Length, 100, 1_000);
+        Assert.Equal(dueTimes.TakeLast(kept.Length), kept.Select(execution => execution.Id.Due).Order());
+    }
+
+    [Fact]
     public async Task A_chatty_job_loses_its_old_output_and_no_other_job_loses_anything()
     {
         await using var store = Store(maxBytes: 400_000);
