@@ -4,8 +4,8 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Alerts;
 using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 using Dcron.Core.History;
+using Dcron.Core.Jobs;
 using Dcron.Core.Night;
 using Dcron.Core.Work;
 
@@ -125,7 +125,8 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
                 + "Choose a shorter period, or filter by label or owner.";
         if (quarantined.Count > 0) yield return $"Quarantined (not run and not counted): {NightWords.Names(quarantined)}.";
         if (tally.Trimmed.Count > 0)
-            yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not cover the whole period. Retention has removed older runs.";
+            yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not cover the whole period. "
+                + "Older runs were removed by history retention or deleted.";
         if (unlisted > 0) yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
     }
 

@@ -40,6 +40,16 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
+    public async Task Says_why_the_history_does_not_cover_the_period()
+    {
+        night.Job("a").TrimmedThrough = PastNight.Midnight.AddHours(4);
+
+        Assert.Equal(
+            "The history of `a` does not cover the whole period. Older runs were removed by history retention or deleted.",
+            Assert.Single((await night.ReadAsync()).Notes));
+    }
+
+    [Fact]
     public async Task A_failure_whose_output_was_removed_is_grouped_with_the_next_failure_of_its_job()
     {
         var removed = HistoryLimit.InSql(1).OutputRemoved;

@@ -42,6 +42,8 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
     /// <summary>Executions that the history has lost, while the scheduler still remembers them without their output.</summary>
     public HashSet<ExecutionId> JustTrimmed { get; } = [];
 
+    public DateTimeOffset? TrimmedThrough { get; set; }
+
     public bool IsUnavailable { get; set; }
 
     /// <summary>It stands still, so the queue advances only when a test says so.</summary>
@@ -158,7 +160,7 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
         {
             case (nameof(IDcronClient.AccountAsync), [JobId job, DateTimeOffset from, DateTimeOffset to, _]):
                 Accounts++;
-                var range = new RecordedRange([.. runs.Where(run => run.Id.Job == job)], [.. skips.Where(skip => skip.Job == job)]);
+                var range = new RecordedRange([.. runs.Where(run => run.Id.Job == job)], [.. skips.Where(skip => skip.Job == job)], TrimmedThrough);
                 return Task.FromResult<ImmutableArray<AccountingEntry>?>(Accounting.Of(jobs[job], range, from, to, Midnight.AddDays(1)));
             case (nameof(IDcronClient.SummarizeAsync), [DateTimeOffset after, DateTimeOffset through, _]):
                 return Task.FromResult<ImmutableArray<JobSummary>?>(Summarizes ? Summarize(new SummaryBuilder(after, through)) : null);
