@@ -7,32 +7,41 @@ $Usage = 'usage: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pa
 
 function Assert-Done { if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE } }
 
+# The compiler and the tests run briefly on few cores. Profiling, spinning and mapping new code twice cost them more than they gain.
+function Set-RuntimeTuning {
+    $env:DOTNET_TieredPGO = 0
+    $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = 0
+    $env:DOTNET_EnableWriteXorExecute = 0
+}
+
+function Restore-Variables($To) {
+    foreach ($variable in Get-ChildItem env:) {
+        if ($variable.Value -cne $To[$variable.Name]) { Set-Item -LiteralPath "env:$($variable.Name)" $To[$variable.Name] }
+    }
+}
+
+# Only "test all" runs the analyzers and fails on warnings.
+$BuildOptions = '--configuration', 'Release', '-p:Checks=false'
+
 function Run {
-    dotnet build src/Dcron.Node --configuration Release --verbosity quiet; Assert-Done
-    dotnet build src/Dcron.Cli --configuration Release --verbosity quiet; Assert-Done
+    'Building Dcron. The first build takes a minute or two.'
+    $untuned = [Environment]::GetEnvironmentVariables()
+    Set-RuntimeTuning
+    dotnet build src/Programs.slnf @BuildOptions --verbosity minimal; Assert-Done
+    Restore-Variables $untuned
     $adopt = @(if ($IsLinux -or $IsMacOS) { '--config', 'docs/examples/adopt.conf' })
     dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf @adopt `
         --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab @Rest
     exit $LASTEXITCODE
 }
 
-# Whoever reads the last line learns it there, too.
-function Assert-Built { if ($LASTEXITCODE -ne 0) { '0 passed, 1 failed, 0 skipped'; exit 1 } }
-
-# Compiler, tests and their nodes share few processors and live briefly: profiling, spinning and mapping new code twice cost them more than they give.
-function Spare-Processors {
-    $env:DOTNET_TieredPGO = 0
-    $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = 0
-    $env:DOTNET_EnableWriteXorExecute = 0
-}
-
+# Dcron.Suite builds and runs the tests. It has an output directory of its own, because it builds the solution that it is part of.
 function Test {
-    if ("$Rest" -ceq 'all') { $Rest = @(); Ci }
     if ("$Rest" -cin 'vm', 'platforms', 'cron') { Test-OnLinux }
-    Spare-Processors
-    if ($Rest) { Deps }
-    dotnet build Dcron.sln --configuration Debug --verbosity quiet; Assert-Built
-    dotnet tests/Dcron.Suite/bin/Debug/net10.0/Dcron.Suite.dll @Rest
+    Set-RuntimeTuning
+    dotnet build tests/Dcron.Suite @BuildOptions --artifacts-path artifacts/suite --verbosity quiet '--consoleLoggerParameters:NoSummary'
+    if ($LASTEXITCODE -ne 0) { '0 passed, 1 failed, 0 skipped'; exit 1 }
+    dotnet artifacts/suite/bin/Dcron.Suite/release/Dcron.Suite.dll @Rest
     exit $LASTEXITCODE
 }
 
@@ -42,38 +51,11 @@ function Test-OnLinux {
     exit $LASTEXITCODE
 }
 
-# What is tested is what is shipped. All is compiled once, since every step has the same options; the suite builds the tests while chaos runs.
-function Ci {
-    $options = '-p:Configuration=Release', '-p:UseCurrentRuntimeIdentifier=true', '-p:AppendRuntimeIdentifierToOutputPath=false', '-p:SelfContained=false',
-        '-p:PublishReadyToRun=true', '--verbosity', 'quiet'
-    Spare-Processors
-    Deps
-    dotnet restore Dcron.sln @options; Assert-Built
-    $options += '--no-restore'
-    dotnet publish src/Dcron.Node @options --output artifacts/dcrond; Assert-Built
-    dotnet publish src/Dcron.Cli @options --output artifacts/dcron; Assert-Built
-    dotnet build tests/Dcron.Chaos @options; Assert-Built
-    dotnet build tests/Dcron.Suite @options; Assert-Built
-    $env:DCRON_PUBLISHED = "$PWD/artifacts"
-    dotnet tests/Dcron.Suite/bin/Release/net10.0/Dcron.Suite.dll --ci @options
-    exit $LASTEXITCODE
-}
+function Ci { $Rest = @('all'); Test }
 
-function Explore {
-    Explore-With Dcron.Actors.Tests '*Keeps_its_promises_whatever_happens'
-    Explore-With Dcron.Node.Tests '*Lists_agree_whatever_happens'
-    foreach ($project in 'Core', 'Actors', 'Node') { Explore-With "Dcron.$project.Tests" '*Survives_fuzzing_for_longer' }
-}
+function Explore { $Rest = @('explore') + $Rest; Test }
 
-function Explore-With($Project, $Method) {
-    dotnet build "tests/$Project" --configuration Release --verbosity quiet; Assert-Done
-    $env:CsCheck_Time = if ($Rest) { $Rest[0] } else { 300 }
-    $ending = if ($env:OS -eq 'Windows_NT') { '.exe' }
-    & "tests/$Project/bin/Release/net10.0/$Project$ending" -explicit only -method "$Method"; Assert-Done
-    $env:CsCheck_Time = $null
-}
-
-# It is made of Linux: signals, /proc and network namespaces.
+# It needs signals, /proc and network namespaces.
 function Chaos {
     if (-not $IsLinux) { Write-Warning 'chaos runs on Linux only'; exit 2 }
     bash ./build.sh chaos @Rest
@@ -86,17 +68,16 @@ function Takeover {
     exit $LASTEXITCODE
 }
 
-# What is measured is what is shipped.
+# Benchmarks measure the published build.
 function Bench {
     Publish
     if ($Rest -like 'peers*') { dotnet publish bench/Dcron.Peers @how --output artifacts/Dcron.Peers; Assert-Done }
     $env:DCRON_PUBLISHED = 'artifacts'
-    dotnet run --configuration Release --project bench/Dcron.Benchmarks -- @Rest
+    dotnet run @BuildOptions --project bench/Dcron.Benchmarks -- @Rest
     exit $LASTEXITCODE
 }
 
-# The analyzers have their say when the solution is built.
-$how = '--configuration', 'Release', '--use-current-runtime', '--no-self-contained', '-p:PublishReadyToRun=true', '-p:RunAnalyzers=false', '--verbosity', 'quiet'
+$how = $BuildOptions + '--use-current-runtime', '--no-self-contained', '-p:PublishReadyToRun=true', '--verbosity', 'quiet'
 
 function Publish-Node { dotnet publish src/Dcron.Node @how --output artifacts/dcrond }
 
@@ -107,8 +88,8 @@ function Publish {
 }
 
 function Pack {
-    Spare-Processors
-    dotnet run --project packaging/Dcron.Pack --configuration Release -- @Rest; Assert-Done
+    Set-RuntimeTuning
+    dotnet run --project packaging/Dcron.Pack @BuildOptions -- @Rest; Assert-Done
 }
 
 function Deps {
@@ -130,7 +111,5 @@ try {
 }
 finally {
     Pop-Location
-    foreach ($variable in Get-ChildItem env:) {
-        if ($variable.Value -cne $before[$variable.Name]) { Set-Item -LiteralPath "env:$($variable.Name)" $before[$variable.Name] }
-    }
+    Restore-Variables $before
 }

@@ -4,6 +4,9 @@
 
 chosen=("$@")
 
+# Downloads that do not depend on the clone. TestCache.cs names the same directory.
+cache=${DCRON_TEST_CACHE:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/dcron-tests}
+
 # Whether one of these projects is to be tested.
 wanted() {
   local project part
@@ -17,20 +20,20 @@ wanted() {
 }
 
 missing_packages() {
-  if wanted Akka.Persistence.Etcd.Tests Dcron.Node.Tests Dcron.Packages.Tests chaos; then
+  if wanted Akka.Persistence.Etcd.Tests Dcron.System.Tests chaos; then
     command -v etcd >/dev/null || echo etcd-server
     command -v etcdutl >/dev/null || command -v etcdctl >/dev/null || echo etcd-client
   fi
-  if wanted Dcron.Node.Tests Dcron.Packages.Tests chaos; then
+  if wanted Dcron.System.Tests chaos; then
     compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || echo postgresql
   fi
-  if wanted Dcron.Node.Tests Dcron.Packages.Tests chaos cron-suite; then
+  if wanted Dcron.System.Tests chaos cron-suite; then
     # The chaos program goes without these, with fewer faults.
     [[ -x /usr/sbin/ip || -x /sbin/ip || -x /bin/ip ]] || echo iproute2
     [[ -x /usr/sbin/nft || -x /sbin/nft ]] || echo nftables
     compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || echo libfaketime
   fi
-  if wanted Dcron.Node.Tests; then
+  if wanted Dcron.System.Tests; then
     command -v chromium >/dev/null || echo chromium
     command -v chromium-headless-shell >/dev/null || echo chromium-headless-shell
     # For the unpacked Postfix. Its other libraries come with PostgreSQL.
@@ -45,10 +48,10 @@ missing_packages() {
     [[ -x /usr/sbin/nats-server ]] || echo nats-server
     [[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]] || echo rabbitmq-server
   fi
-  if wanted Dcron.Packages.Tests vm cron-suite; then
+  if wanted Dcron.System.Tests vm cron-suite; then
     [[ -x /usr/sbin/debootstrap ]] || echo debootstrap
   fi
-  if wanted Dcron.Packages.Tests; then
+  if wanted Dcron.System.Tests; then
     command -v umoci >/dev/null || echo umoci
     command -v groff >/dev/null || echo groff-base
     [[ $(uname -m) != x86_64 ]] || command -v wine >/dev/null || printf '%s\n' wine wine64
@@ -114,7 +117,7 @@ install_without_starting() (
 
 # The crontab files that Debian's own packages ship, for the test that reads them all. Unpacked, not installed.
 fetch_crontabs() {
-  local folder=artifacts/debian-crontabs package
+  local folder=$cache/debian-crontabs package
   if ! command -v apt-get >/dev/null || ! command -v dpkg >/dev/null; then return 0; fi
   mkdir -p "$folder/packages"
   for package in cron-daemon-common anacron certbot mdadm sysstat php-common e2fsprogs; do
@@ -130,7 +133,7 @@ fetch_crontabs() {
 
 # Postfix, for PostfixSpec. Unpacked, not installed: the package would replace /usr/sbin/sendmail and remove any other mail server.
 fetch_postfix() {
-  local folder=artifacts/postfix
+  local folder=$cache/postfix
   if [[ -d $folder ]] || ! command -v apt-get >/dev/null || ! command -v dpkg >/dev/null; then return 0; fi
   mkdir -p "$folder.part"
   if (cd "$folder.part" && apt-get download -qq postfix >/dev/null 2>&1 && dpkg -x postfix_*.deb root); then
@@ -143,10 +146,15 @@ fetch_postfix() {
 
 # For build.ps1, and for jobs under wine.
 fetch_powershell() {
-  [[ -x artifacts/powershell/pwsh ]] || dotnet tool install --tool-path artifacts/powershell PowerShell --version 7.6.10 >/dev/null ||
+  [[ -x $cache/powershell/pwsh ]] || dotnet tool install --tool-path "$cache/powershell" PowerShell --version 7.6.10 >/dev/null ||
     echo "build.sh deps: PowerShell could not be fetched; the tests that need it will fail" >&2
 }
 
 install_packages
-if wanted Dcron.Packages.Tests; then fetch_powershell; fi
-if wanted Dcron.Node.Tests; then fetch_crontabs; fetch_postfix; fi
+if wanted Dcron.System.Tests; then
+  fetch_powershell
+  fetch_crontabs
+  fetch_postfix
+  # The tests that need it try again, and say why it fails.
+  bash tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh &>/dev/null || true
+fi

@@ -17,8 +17,6 @@ internal sealed class Attempt
 {
     public const string Password = "p@ss/word:1", Trace = "00-11111111111111111111111111111111-2222222222222222-01";
 
-    public static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
-
     private readonly OutputBuffer output = new();
 
     /// <param name="work">Its JSON is the work.</param>
@@ -29,7 +27,7 @@ internal sealed class Attempt
         var config = ConfigurationFactory.ParseString($"dcron.executor {{ {settings} }}").WithFallback(DcronSettings.Reference);
         var rules = NodeRules.Of(RunnerSettings.Read(config), name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
         var runners = RunnerSet.All(rules, new GrpcConnector(), new NatsConnector(), new RabbitMqConnector(), new KafkaConnector());
-        End = runners.RunAsync(RunOf(job!, output), stop).AsTask().WaitAsync(Deadline, TimeProvider.System, CancellationToken.None);
+        End = runners.RunAsync(RunOf(job!, output), stop).AsTask().WaitAsync(Patience, TimeProvider.System, CancellationToken.None);
     }
 
     public Task<RunEnd> End { get; }
@@ -76,5 +74,5 @@ internal sealed class Attempt
 
     public static Task UntilAsync(Func<bool> condition, Func<string> seen) => UntilAsync(() => Task.FromResult(condition()), seen);
 
-    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> seen) => Until.TrueAsync("the expected state", Deadline, condition, seen);
+    public static Task UntilAsync(Func<Task<bool>> condition, Func<string> seen) => Until.TrueAsync("the expected state", condition, seen);
 }

@@ -8,7 +8,7 @@ namespace Dcron.Connectors.Tests;
 public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit, KafkaCluster kafka) : IDisposable
 {
     private readonly ServerFolder node = new();
-    private readonly HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{Ports.Free()}"), Timeout = Attempt.Deadline };
+    private readonly HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{Ports.Free()}"), Timeout = Patience };
 
     [Fact]
     public async Task Finds_the_folder_by_its_setting_and_runs_the_jobs_of_Dkron()

@@ -26,7 +26,7 @@ public sealed class ArchitectureSpec
         ["Akka.Persistence.Sql", "Akka.Persistence.Etcd", "Npgsql", "linq2db", "Microsoft.Data.Sqlite", "dotnet-etcd"];
 
     public static TheoryData<string> Projects =>
-        [.. from file in Directory.EnumerateFiles(Path.Combine(SourceTree.Root, "src"), "*.csproj", SearchOption.AllDirectories)
+        [.. from file in Directory.EnumerateFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories)
             select Path.GetFileNameWithoutExtension(file)];
 
     [Theory, MemberData(nameof(Projects))]
@@ -58,7 +58,7 @@ public sealed class ArchitectureSpec
 
     [Fact]
     public void Keeps_the_host_thin() => Assert.InRange(
-        SourceTree.FilesIn(Path.Combine(SourceTree.Root, "src", "Dcron.Node")).Sum(file => File.ReadLines(file).Count()), 1, 10_000);
+        SourceTree.FilesIn(Path.Combine(Repository.Root, "src", "Dcron.Node")).Sum(file => File.ReadLines(file).Count()), 1, 10_000);
 
     [Theory]
     [InlineData("Google.Protobuf", "^(Wire|AkkaInternals/Frames)/")]
@@ -90,18 +90,22 @@ public sealed class ArchitectureSpec
     public void Downs_nodes_in_one_place() =>
         Assert.Equal(["Dcron.Actors/Nodes/NodeRemoval.cs"], FindInAkkaCode(@"(?<!Status)\.Down\b"));
 
+    /// <summary>An actor that awaits its own stop deadlocks. This replaces the slow analyzer AK1002.</summary>
+    [Fact]
+    public void Awaits_no_graceful_stop() => Assert.Empty(FindInAkkaCode(@"\bGracefulStop\b"));
+
     /// <summary>The path in src of each match, in the files that use Akka.</summary>
     private static IEnumerable<string> FindInAkkaCode(string pattern) =>
         from file in SourceTree.FilesIn("src")
         let text = File.ReadAllText(file)
         where text.Contains("using Akka.", StringComparison.Ordinal)
         from match in Regex.Matches(text, pattern, RegexOptions.None, TimeSpan.FromSeconds(10))
-        select Path.GetRelativePath(Path.Combine(SourceTree.Root, "src"), file).Replace('\\', '/');
+        select Path.GetRelativePath(Repository.PathOf("src"), file).Replace('\\', '/');
 
     /// <summary>Files of a folder of src that name this in a using, as paths in it.</summary>
     private static IEnumerable<string> UsersOf(string what, string folder)
     {
-        var path = Path.Combine(SourceTree.Root, "src", folder);
+        var path = Path.Combine(Repository.Root, "src", folder);
         var uses = new Regex($@"^@?using (static |\w+ = )?{Regex.Escape(what)}\b", RegexOptions.Multiline, TimeSpan.FromSeconds(10));
         return SourceTree.FilesIn(path).Where(file => uses.IsMatch(File.ReadAllText(file))).Select(file => Path.GetRelativePath(path, file).Replace('\\', '/'));
     }
@@ -109,5 +113,5 @@ public sealed class ArchitectureSpec
     private static IEnumerable<string> References(string project, string kind) =>
         Project(project).Descendants(kind).Select(e => e.Attribute("Include")!.Value);
 
-    private static XDocument Project(string name) => XDocument.Load(Path.Combine(SourceTree.Root, "src", name, name + ".csproj"));
+    private static XDocument Project(string name) => XDocument.Load(Path.Combine(Repository.Root, "src", name, name + ".csproj"));
 }

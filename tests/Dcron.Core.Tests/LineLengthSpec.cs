@@ -8,14 +8,14 @@ public sealed class LineLengthSpec
 {
     private const int Longest = 160;
 
-    private static readonly string List = Path.Combine(SourceTree.Root, "tests", "Dcron.Core.Tests", "long-lines.txt");
+    private static readonly string List = Path.Combine(Repository.Root, "tests", "Dcron.Core.Tests", "long-lines.txt");
 
     [Fact]
     public void Has_no_new_line_that_is_too_long()
     {
         var allowed = File.ReadLines(List).Select(line => line.Split(' ')).ToDictionary(parts => parts[0], parts => int.Parse(parts[1]));
         var found = new[] { "src", "tests", "bench" }.SelectMany(SourceTree.FilesIn).Where(file => file.EndsWith(".cs", StringComparison.Ordinal))
-            .ToDictionary(file => Path.GetRelativePath(SourceTree.Root, file).Replace('\\', '/'), TooLongIn)
+            .ToDictionary(file => Path.GetRelativePath(Repository.Root, file).Replace('\\', '/'), TooLongIn)
             .Where(file => file.Value.Count > 0).OrderBy(file => file.Key, StringComparer.Ordinal).ToList();
 
         var worse = found.Where(file => file.Value.Count > allowed.GetValueOrDefault(file.Key)).ToList();

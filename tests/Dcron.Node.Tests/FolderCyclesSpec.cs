@@ -1,7 +1,5 @@
-using System.Reflection;
 using System.Text.RegularExpressions;
-using ArchUnitNET.Loader;
-using Dcron.Node.Tests.Manual;
+using Mono.Cecil;
 
 namespace Dcron.Node.Tests;
 
@@ -13,7 +11,7 @@ public sealed partial class FolderCyclesSpec
     // Its public entry point is in its root namespace and cannot move.
     private const string Plugin = "Akka.Persistence.Etcd";
 
-    private static readonly string Source = Path.Combine(Page.Root, "src");
+    private static readonly string Source = Repository.PathOf("src");
 
     public static TheoryData<string> Projects =>
         [.. Directory.GetDirectories(Source).Where(folder => Directory.GetFiles(folder, "*.csproj").Length > 0).Select(folder => Path.GetFileName(folder))];
@@ -37,6 +35,10 @@ public sealed partial class FolderCyclesSpec
         if (Namespace().Match(File.ReadAllText(file)) is { Success: true } declared)
             Assert.Equal(FolderOf(project, NamespaceOf(file)), FolderOf(project, declared.Groups["name"].Value));
     });
+
+    [Fact]
+    public void Sees_what_a_Razor_component_uses() =>
+        Assert.Contains(Compiled("Dcron.Ui"), use => (use.From, use.To) == ("Dcron.Ui.Pages", "Dcron.Ui.Parts"));
 
     [Fact]
     public void Reports_the_edges_of_a_cycle_and_no_others()
@@ -64,14 +66,41 @@ public sealed partial class FolderCyclesSpec
     private static IEnumerable<(string From, string To, string Where)> Compiled(string project)
     {
         if (project == "Dcron.Connectors") return [];
-        var assembly = Assembly.Load(project switch { "Dcron.Node" => "dcrond", "Dcron.Cli" => "dcron", _ => project });
-        return from type in new ArchLoader().LoadAssembly(assembly).Build().Types
-               from dependency in type.Dependencies
-               where dependency.Target.Namespace is not null
-               select (type.Namespace.FullName, dependency.Target.Namespace.FullName, $"{type.Name} uses {dependency.Target.Name}");
+        var file = project switch { "Dcron.Node" => "dcrond", "Dcron.Cli" => "dcron", _ => project };
+        using var module = ModuleDefinition.ReadModule(Path.Combine(AppContext.BaseDirectory, file + ".dll"));
+        return
+        [
+            .. from type in module.GetTypes()
+               from used in UsedBy(type).SelectMany(PartsOf)
+               let user = Outermost(type)
+               select (user.Namespace, used.Namespace, $"{user.Name} uses {used.Name}"),
+        ];
     }
 
-    private static IEnumerable<string> FilesOf(string project) => Page.Files($"src/{project}", "*.cs").Select(file => Path.Combine(Page.Root, file));
+    private static IEnumerable<MemberReference?> UsedBy(TypeDefinition type) =>
+    [
+        type.BaseType, .. type.Interfaces.Select(each => each.InterfaceType), .. type.Fields, .. type.Methods,
+        .. type.GenericParameters.SelectMany(parameter => parameter.Constraints).Select(constraint => constraint.ConstraintType),
+        .. from owner in (ICustomAttributeProvider[])[type, .. type.Fields, .. type.Properties, .. type.Methods]
+           from attribute in owner.CustomAttributes
+           select attribute.AttributeType,
+        .. type.Methods.Where(method => method.HasBody).SelectMany(method => method.Body.Instructions).Select(step => step.Operand as MemberReference),
+    ];
+
+    private static IEnumerable<TypeReference> PartsOf(MemberReference? member) => member switch
+    {
+        GenericInstanceMethod method => method.GenericArguments.Append<MemberReference>(method.ElementMethod).SelectMany(PartsOf),
+        MethodReference method => method.Parameters.Select(each => each.ParameterType).Concat([method.DeclaringType, method.ReturnType]).SelectMany(PartsOf),
+        FieldReference field => PartsOf(field.DeclaringType).Concat(PartsOf(field.FieldType)),
+        GenericInstanceType type => type.GenericArguments.Append(type.ElementType).SelectMany(PartsOf),
+        TypeSpecification type => PartsOf(type.ElementType),
+        TypeReference { IsGenericParameter: false } type => [Outermost(type)],
+        _ => [],
+    };
+
+    private static TypeReference Outermost(TypeReference type) => type.DeclaringType is { } outer ? Outermost(outer) : type;
+
+    private static IEnumerable<string> FilesOf(string project) => Page.Files($"src/{project}", "*.cs").Select(file => Repository.PathOf(file));
 
     private static string NamespaceOf(string file) =>
         Path.GetRelativePath(Source, Path.GetDirectoryName(file)!).Replace(Path.DirectorySeparatorChar, '.');

@@ -75,7 +75,7 @@ public sealed class BlockedSetUpSpec : IDisposable
 
     private string? Lookup(string variable)
     {
-        if (variable == "DCRON_SECRET_SLOW") released.Task.Wait(2 * Runs.Deadline);
+        if (variable == "DCRON_SECRET_SLOW") released.Task.Wait(2 * Patience);
         return null;
     }
 
@@ -86,7 +86,7 @@ public sealed class BlockedSetUpSpec : IDisposable
         return run with { Attempt = run.Attempt with { Id = id }, Clock = clock };
     }
 
-    private Task<RunEnd> EndAsync(Run run) => runners.RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+    private Task<RunEnd> EndAsync(Run run) => runners.RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
 
     private async Task<RunEnd> StopAsync(Run run)
     {

@@ -51,7 +51,7 @@ internal sealed class RuledNode : IDisposable
 
     public async Task<(string Reason, string Output)> RunAsync(NodeRules rules, Run run)
     {
-        var end = await RunnerSet.All(rules).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+        var end = await RunnerSet.All(rules).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
         return (end.Reason.Replace(Data, "DATA", StringComparison.Ordinal), run.Output.ToText());
     }
 

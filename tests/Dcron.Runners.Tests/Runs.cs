@@ -12,8 +12,6 @@ internal static class Runs
 {
     public const string Node = "n1";
 
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
-
     public static Run Of(WorkSpec work, TimeSpan? killGrace = null, Trigger trigger = Trigger.Schedule, int outputCapacity = OutputBuffer.DefaultCapacity)
     {
         var execution = ExecutionId.Scheduled(JobId.Of("backup"), new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero));
@@ -23,7 +21,7 @@ internal static class Runs
 
     /// <summary>The end of the run, which must come before the deadline.</summary>
     public static Task<RunEnd> EndOf(IWorkRunner runner, Run run, CancellationToken stop = default) =>
-        runner.RunAsync(run, stop).AsTask().WaitAsync(Deadline, TimeProvider.System);
+        runner.RunAsync(run, stop).AsTask().WaitAsync(Patience, TimeProvider.System);
 
-    public static Task Until(Func<bool> condition, string what) => Testing.Until.TrueAsync(what, Deadline, condition);
+    public static Task Until(Func<bool> condition, string what) => Testing.Until.TrueAsync(what, condition);
 }

@@ -1,6 +1,6 @@
 namespace Dcron.Suite;
 
-/// <summary>What came of one project, or of chaos.</summary>
+/// <summary>The result of one test project or other step.</summary>
 internal sealed record Result(string Name, int Passed, int Failed, TimeSpan Took)
 {
     public const int LinesOfAFailure = 16;
@@ -11,5 +11,8 @@ internal sealed record Result(string Name, int Passed, int Failed, TimeSpan Took
     /// <summary>The reason of each skipped test.</summary>
     public IReadOnlyList<string> Skips { get; init; } = [];
 
-    public IReadOnlyList<(string Name, double Seconds)> Slowest { get; init; } = [];
+    /// <summary>The summed time of each spec's tests.</summary>
+    public IReadOnlyList<(string Name, double Seconds)> Specs { get; init; } = [];
+
+    public static Result Failure(string message) => new("arguments", 0, 1, TimeSpan.Zero) { Failures = [message] };
 }

@@ -3,47 +3,58 @@ using System.Xml.Linq;
 
 namespace Dcron.Suite;
 
-/// <summary>One test project that has been built.</summary>
-/// <param name="WithSystemTests">False leaves out the tests marked <c>[SystemTest]</c>.</param>
-internal sealed record TestProject(string Name, bool WithSystemTests)
+internal sealed record TestProject(string Name)
 {
-    public const string Results = "artifacts/test-results";
+    public static TestProject System { get; } = new("Dcron.System.Tests");
 
-    private string Program => Dotnet.ProgramOf(Name);
+    /// <summary>The largest first, so that two at a time end together.</summary>
+    public static IReadOnlyList<TestProject> All { get; } =
+    [
+        .. from folder in new DirectoryInfo("tests").GetDirectories("*.Tests")
+           where File.Exists(Path.Combine(folder.FullName, folder.Name + ".csproj"))
+           orderby folder.GetFiles("*Spec.cs", SearchOption.AllDirectories).Sum(file => file.Length) descending
+           select new TestProject(folder.Name),
+    ];
 
-    public string Folder => Path.GetDirectoryName(Program)!;
+    /// <summary>The name of its result and its logs.</summary>
+    public string Title { get; init; } = Name;
 
-    public Stage Stage => Name switch
+    /// <summary>Otherwise it fails if its filter leaves no test.</summary>
+    public bool MayBeEmpty { get; init; }
+
+    public string ProjectFile => $"tests/{Name}/{Name}.csproj";
+
+    public string Folder => Step.OutputOf($"tests/{Name}");
+
+    public bool HasOnlySystemTests => XDocument.Load(ProjectFile).Descendants("AssemblyAttribute")
+        .Any(attribute => (string?)attribute.Attribute("Include") == "Dcron.Testing.SystemTestAttribute");
+
+    /// <param name="filter">Options of xunit's runner.</param>
+    public async Task<Result> RunAsync(string[] filter)
     {
-        "Dcron.Actors.Tests" or "Dcron.Chaos.Tests" or "Dcron.Core.Tests" or "Dcron.Runners.Tests" => Stage.BesideChaos,
-        "Dcron.Node.Tests" => Stage.Alone,
-        "Dcron.Packages.Tests" => Stage.Packages,
-        _ => Stage.BesidePackages,
-    };
+        var trx = Path.Combine(Step.Logs, Title + ".trx");
+        File.Delete(trx);
+        var run = await Step.Of(Title, $"tests/{Name}", ["-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx, .. filter]).CountAsync();
 
-    public async Task<Result> RunAsync()
-    {
-        var trx = Path.Combine(Results, Name + ".trx");
-        var since = TimeProvider.System.GetTimestamp();
-        string[] filter = WithSystemTests ? [] : ["-trait-", "tier=system"];
-        var ending = await Dotnet.RunAsync(Name, [Program, "-noLogo", "-noColor", "-reporter", "quiet", "-longRunning", "300", "-trx", trx, .. filter]);
-
-        var tests = File.Exists(trx) ? XDocument.Load(trx).Descendants().ToLookup(element => element.Name.LocalName) : null;
-        var (passed, failed) = (Count("passed"), Count("failed"));
-        // A run that crashed, or that found no test, is a failure that no counter shows. Some projects have only system tests.
-        if (failed == 0 && (ending is not null || (passed == 0 && WithSystemTests))) failed = 1;
-        var failures = WithOutcome("Failed").Select(FailureOf);
-        return new Result(Name, passed, failed, TimeProvider.System.GetElapsedTime(since))
+        var parts = (File.Exists(trx) ? XDocument.Load(trx).Descendants() : []).ToLookup(element => element.Name.LocalName);
+        var tests = parts["UnitTestResult"];
+        var (passed, failed) = (WithOutcome("Passed").Count(), WithOutcome("Failed").Count());
+        // A run that crashed, or that found no test, is a failure that no counter shows.
+        if (failed == 0 && (run.Failed > 0 || (passed == 0 && !MayBeEmpty))) failed = 1;
+        var unexplained = run.Failures is [var crash] ? crash : $"{Title} has no test";
+        return new Result(Title, passed, failed, run.Took)
         {
-            Failures = failed == 0 ? [] : [.. failures.DefaultIfEmpty(ending ?? $"{Name} has no test")],
+            Failures = failed == 0 ? [] : [.. WithOutcome("Failed").Select(FailureOf).DefaultIfEmpty(unexplained)],
             Skips = [.. WithOutcome("NotExecuted").Concat(WithOutcome("NotRunnable")).Select(SkipReasonOf)],
-            Slowest = [.. (tests?["UnitTestResult"] ?? []).Select(test => (test.Attribute("testName")!.Value, Seconds(test))).OrderByDescending(test => test.Item2).Take(10)],
+            Specs = [.. tests.GroupBy(SpecOf).Select(spec => (spec.Key, spec.Sum(Seconds)))],
         };
 
-        int Count(string counter) => (int?)tests?["Counters"].First().Attribute(counter) ?? 0;
-
-        IEnumerable<XElement> WithOutcome(string outcome) => (tests?["UnitTestResult"] ?? []).Where(test => (string?)test.Attribute("outcome") == outcome);
+        IEnumerable<XElement> WithOutcome(string outcome) => tests.Where(test => (string?)test.Attribute("outcome") == outcome);
     }
+
+    public override string ToString() => Name;
+
+    private static string SpecOf(XElement test) => Path.GetFileNameWithoutExtension(test.Attribute("testName")!.Value.Split('(')[0]);
 
     // xunit gives no reason for an explicit test.
     private static string SkipReasonOf(XElement test) =>

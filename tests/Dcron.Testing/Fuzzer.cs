@@ -31,7 +31,7 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     public static Fuzzer OfText(IEnumerable<string> corpus, Func<string, bool> parse) => new([.. Utf8(corpus)], bytes => parse(Encoding.UTF8.GetString(bytes)));
 
     /// <summary>The same inputs on every run.</summary>
-    public Task RunAsync(int inputs) => RunAsync(seed: 1, count => count < inputs);
+    public Task RunAsync(int inputs) => RunAsync(seed: 1, count => count < TestDepth.Share(inputs));
 
     /// <summary>New inputs on every run, for this parser's share of the seconds in <c>CsCheck_Time</c>.</summary>
     /// <param name="parsers">How many parsers share the time.</param>

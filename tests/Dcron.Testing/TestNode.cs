@@ -8,8 +8,6 @@ namespace Dcron.Testing;
 /// <summary>One real dcrond on loopback. Its log is kept beside its data, for whoever reads a failed test.</summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(180);
-
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(60);
 
     private readonly string[] command;
@@ -77,12 +75,15 @@ public sealed class TestNode : IAsyncDisposable
 
     public static string Conf(string name) => Path.Combine(Published, "hocon", name);
 
-    public Task UntilReadyAsync() => Until.TrueAsync($"{Name} is ready", StartTimeout, async () =>
+    public Task UntilReadyAsync() => Until.TrueAsync($"{Name} is ready", async () =>
     {
         if (process.HasEnded) throw new InvalidOperationException($"{Name} ended with {process.ExitCode}:\n{Log}");
         using var answer = await Http.GetAsync("/health/ready");
         return answer.IsSuccessStatusCode;
     }, () => Log);
+
+    public Task UntilAnswersAsync(string path, string text) =>
+        Until.SeenAsync($"{path} of {Name} contains {text}", () => Http.GetStringAsync(path), answer => answer.Contains(text, StringComparison.Ordinal));
 
     /// <summary>kill -9. Its shim and its commands run on, as after a real crash.</summary>
     public Task KillAsync() => process.KillAsync();
@@ -91,10 +92,10 @@ public sealed class TestNode : IAsyncDisposable
     public Task SignalAsync(string name) => process.SignalAsync(name);
 
     /// <summary>SIGTERM; returns the exit code.</summary>
-    public async Task<int> TerminateAsync(TimeSpan within) => (await process.StopAsync("TERM", within)).ExitCode;
+    public async Task<int> TerminateAsync() => (await process.StopAsync()).ExitCode;
 
     /// <summary>Waits until it exits by itself.</summary>
-    public async Task<int> ExitCodeAsync() => (await process.EndAsync(StartTimeout)).ExitCode;
+    public async Task<int> ExitCodeAsync() => (await process.EndAsync()).ExitCode;
 
     /// <summary>Starts it anew with the same settings.</summary>
     public void Restart() => (earlierLog, process) = (Log, Launch());

@@ -5,24 +5,22 @@ namespace Dcron.Testing;
 /// <summary>Polls real processes and servers until a condition holds. A server that does not answer yet counts as "not yet".</summary>
 public static class Until
 {
-    /// <summary>The default timeout. Only a failing test waits this long.</summary>
+    /// <summary>The one timeout of every wait. Only a failing test waits this long.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
-
-    public static Task TrueAsync(string what, Func<Task<bool>> condition) => TrueAsync(what, Patience, condition);
 
     /// <param name="what">The expected state, for the failure message.</param>
     /// <param name="evidence">Added to the failure message, such as a node's log.</param>
-    public static Task TrueAsync(string what, TimeSpan within, Func<Task<bool>> condition, Func<string>? evidence = null) =>
-        PollAsync(what, within, condition, holds => holds, evidence);
+    public static Task TrueAsync(string what, Func<Task<bool>> condition, Func<string>? evidence = null) =>
+        PollAsync(what, condition, holds => holds, evidence);
 
-    /// <inheritdoc cref="TrueAsync(string, TimeSpan, Func{Task{bool}}, Func{string}?)"/>
-    public static Task TrueAsync(string what, TimeSpan within, Func<bool> condition, Func<string>? evidence = null) =>
-        TrueAsync(what, within, () => Task.FromResult(condition()), evidence);
+    /// <inheritdoc cref="TrueAsync(string, Func{Task{bool}}, Func{string}?)"/>
+    public static Task TrueAsync(string what, Func<bool> condition, Func<string>? evidence = null) =>
+        TrueAsync(what, () => Task.FromResult(condition()), evidence);
 
     /// <summary>Returns the first wanted value, so that the test asserts on the state it waited for and not on a later one.</summary>
-    public static Task<T> SeenAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted) => PollAsync(what, Patience, read, wanted, evidence: null);
+    public static Task<T> SeenAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted) => PollAsync(what, read, wanted, evidence: null);
 
-    private static async Task<T> PollAsync<T>(string what, TimeSpan within, Func<Task<T>> read, Func<T, bool> wanted, Func<string>? evidence)
+    private static async Task<T> PollAsync<T>(string what, Func<Task<T>> read, Func<T, bool> wanted, Func<string>? evidence)
     {
         var clock = TimeProvider.System;
         var began = clock.GetTimestamp();
@@ -43,7 +41,7 @@ public static class Until
 
             // Judged by when the read began: a test process that was starved past its timeout gets one more look.
             var waited = clock.GetElapsedTime(began, readAt);
-            if (waited >= within) Assert.Fail($"Timed out after {within.TotalSeconds:0} s waiting for: {what}. Last seen: {last}\n{evidence?.Invoke()}");
+            if (waited >= Patience) Assert.Fail($"Timed out after {Patience.TotalSeconds:0} s waiting for: {what}. Last seen: {last}\n{evidence?.Invoke()}");
             await Task.Delay(PauseAfter(waited, clock.GetElapsedTime(readAt)), clock);
         }
     }

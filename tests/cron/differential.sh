@@ -21,7 +21,7 @@ export -f fill
 # record DAEMON SEASON
 record() {
   mkdir -m 1777 "$work/$1-$2"
-  bash tests/Dcron.Packages.Tests/sandbox.sh "$work/root" "fill $1-$2" \
+  bash tests/Dcron.System.Tests/Packages/sandbox.sh "$work/root" "fill $1-$2" \
     env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin chroot . bash /media/test/machine.sh "$1" "$2" >"$work/$1-$2.log" 2>&1
 }
 
@@ -45,7 +45,7 @@ only_dcrond() { test ! -e "cron-$1" -a -s "dcrond-$1"; }
 if [[ -z ${DCRON_PUBLISHED:-} ]]; then ./build.sh publish; fi
 node=$(realpath "${DCRON_PUBLISHED:-artifacts}/dcrond")
 export node
-bash tests/Dcron.Packages.Tests/Debian/bootstrap.sh
+bash tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh
 rm -rf "$work"
 mkdir -p "$work/root"
 (cd "$work" && apt-get download -qq -o APT::Sandbox::User=root cron)

@@ -5,7 +5,7 @@ set -euo pipefail
 debs=$(realpath "$1")
 cd "$(dirname "$0")/../.."
 export repository=$PWD work=$PWD/artifacts/cron/package debs parts=${2:-command tools swap}
-bash tests/Dcron.Packages.Tests/Debian/bootstrap.sh
+bash tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh
 rm -rf "$work/results"
 mkdir -p "$work"/{root,results,tools/partial}
 
@@ -32,7 +32,7 @@ fill() {
 export -f fill
 
 touch "$work/results/log"
-bash tests/Dcron.Packages.Tests/sandbox.sh "$work/root" fill chroot . env -i container=test /lib/systemd/systemd --unit=test.service >"$work/console" 2>&1 &
+bash tests/Dcron.System.Tests/Packages/sandbox.sh "$work/root" fill chroot . env -i container=test /lib/systemd/systemd --unit=test.service >"$work/console" 2>&1 &
 tail --pid $! --lines +1 --follow "$work/results/log"
 [[ -e $work/results/finished ]] || { cat "$work/console" && exit 1; }
 ! grep -aq '^FAILED ' "$work/results/log"

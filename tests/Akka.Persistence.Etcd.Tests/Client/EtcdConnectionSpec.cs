@@ -1,5 +1,6 @@
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;

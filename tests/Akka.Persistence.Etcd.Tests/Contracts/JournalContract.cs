@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Persistence.Journal;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 

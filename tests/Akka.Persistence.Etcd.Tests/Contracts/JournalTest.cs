@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Akka.TestKit;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
@@ -9,7 +10,6 @@ namespace Akka.Persistence.Etcd.Tests.Contracts;
 public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
 {
     private const int Instance = 1;
-    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private TestProbe? probe;
 
     protected JournalTest(Config config, ITestOutputHelper output)

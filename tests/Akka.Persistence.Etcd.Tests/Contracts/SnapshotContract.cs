@@ -2,13 +2,13 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Akka.TestKit;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
 /// <summary>What Akka.Persistence asks of every snapshot store. Derive from it with the configuration of the store to be checked.</summary>
 public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private readonly string id = $"id-{Guid.NewGuid():N}";
     private TestProbe? probe;
 

@@ -1,6 +1,7 @@
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Tests.Client;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 using Google.Protobuf;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence.Etcd.Tests.Contracts;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 

@@ -1,6 +1,7 @@
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Tests.Contracts;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Tests.Contracts;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 

@@ -7,6 +7,7 @@ using Akka.Persistence.Etcd.Tests.Servers;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using Dcron.Testing.Servers;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -16,8 +17,6 @@ namespace Akka.Persistence.Etcd.Tests.Hosting;
 /// <summary>Journals, snapshot stores and read journals of several ids in one actor system.</summary>
 public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Each_keeps_to_its_own_settings_whatever_others_are_set_up_later()
     {

@@ -4,6 +4,7 @@ using Akka.Persistence.Etcd.Housekeeping;
 using Akka.Persistence.Etcd.Keys;
 using Akka.Persistence.Etcd.Tests.Client;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 using Google.Protobuf;
 

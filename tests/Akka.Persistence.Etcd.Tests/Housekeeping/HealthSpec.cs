@@ -2,6 +2,7 @@ using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Housekeeping;
 using Akka.Persistence.Etcd.Tests.Client;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 using Google.Protobuf;
 

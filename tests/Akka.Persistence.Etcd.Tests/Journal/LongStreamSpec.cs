@@ -6,6 +6,7 @@ using Akka.Persistence.Etcd.Tests.Client;
 using Akka.Persistence.Etcd.Tests.Contracts;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Akka.Persistence.Journal;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Journal;
 

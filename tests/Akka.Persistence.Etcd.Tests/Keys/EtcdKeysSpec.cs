@@ -14,7 +14,7 @@ public sealed class EtcdKeysSpec
 
     [Fact]
     public void Keeps_every_event_in_the_range_of_its_own_id_and_of_no_other() =>
-        Gen.Select(Ids, Ids, Gen.Long[0, long.MaxValue]).Sample((a, b, number) =>
+        Gen.Select(Ids, Ids, Gen.Long[0, long.MaxValue]).Seeded().Sample((a, b, number) =>
         {
             var key = Keys.Event(a, number);
             Assert.Equal(a == b, Compare(key, Keys.Event(b, 0)) >= 0 && Compare(key, Keys.EndOfEvents(b)) < 0);
@@ -22,7 +22,7 @@ public sealed class EtcdKeysSpec
 
     [Fact]
     public void Sorts_events_by_their_numbers_and_reads_them_back() =>
-        Gen.Select(Ids, Gen.Long[0, long.MaxValue], Gen.Long[0, long.MaxValue]).Sample((id, x, y) =>
+        Gen.Select(Ids, Gen.Long[0, long.MaxValue], Gen.Long[0, long.MaxValue]).Seeded().Sample((id, x, y) =>
         {
             Assert.Equal(Math.Sign(x.CompareTo(y)), Math.Sign(Compare(Keys.Event(id, x), Keys.Event(id, y))));
             Assert.Equal(x, EtcdKeys.SequenceNr(Keys.Event(id, x)));
@@ -30,7 +30,7 @@ public sealed class EtcdKeysSpec
 
     [Fact]
     public void Reads_ids_and_tags_back() =>
-        Gen.Select(Ids, Ids).Sample((id, tag) =>
+        Gen.Select(Ids, Ids).Seeded().Sample((id, tag) =>
         {
             Assert.Equal(id, Keys.PersistenceIdOf(Keys.PersistenceId(id)));
             Assert.Equal(tag, EtcdKeys.TagOf(Keys.TagMark(id, tag)));

@@ -11,7 +11,6 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
 {
     private const string LeasePath = "akka.coordination.lease.etcd";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly List<ActorSystem> nodes = [];
     private Config config = Config.Empty;

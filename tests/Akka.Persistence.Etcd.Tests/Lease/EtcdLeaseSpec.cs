@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;

@@ -9,8 +9,6 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 
 public sealed class HeldLeaseSpec
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Tells_of_its_loss_when_each_keep_alive_breaks_while_it_is_sent()
     {

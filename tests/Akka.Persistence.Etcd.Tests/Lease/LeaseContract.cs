@@ -11,7 +11,6 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 /// </summary>
 public abstract class LeaseContract : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static int opened;
 
     private readonly List<ActorSystem> nodes = [];

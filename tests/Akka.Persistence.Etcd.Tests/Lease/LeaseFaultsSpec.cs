@@ -12,8 +12,6 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     // Long enough for an election on a busy machine.
     private const string Patiently = "heartbeat-timeout = 9s";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-
     private readonly List<ActorSystem> nodes = [];
     private EtcdCluster cluster = null!;
 

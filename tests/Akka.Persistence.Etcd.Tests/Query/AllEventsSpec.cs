@@ -4,6 +4,7 @@ using Akka.Persistence.Etcd.Journal;
 using Akka.Persistence.Etcd.Query;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Akka.Persistence.Query;
+using Dcron.Testing.Servers;
 using Reactive.Streams;
 
 namespace Akka.Persistence.Etcd.Tests.Query;

@@ -1,4 +1,5 @@
 using Akka.Persistence.Query;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 

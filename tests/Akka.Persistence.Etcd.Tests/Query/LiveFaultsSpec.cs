@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Akka.Persistence.Query;
+using Dcron.Testing.Servers;
 using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
@@ -8,8 +9,6 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 /// <summary>Live streams with real etcd servers that are killed, stopped and compacted under them: nothing is lost, nothing comes twice.</summary>
 public sealed class LiveFaultsSpec
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Streams_go_on_after_a_compaction_that_they_slept_through()
     {

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
@@ -13,8 +14,6 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 /// </summary>
 public abstract class ReadJournalContract : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private ActorSystem? system;
     private ActorMaterializer? materializer;
     private IReadJournal? journal;

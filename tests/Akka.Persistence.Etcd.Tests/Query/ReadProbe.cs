@@ -6,8 +6,6 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 /// <summary>Reads a stream one element at a time, and asks for no element before its turn.</summary>
 internal sealed class ReadProbe<T>(ISinkQueue<T> queue, UniqueKillSwitch kill)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private Task<Akka.Util.Option<T>>? asked;
 
     public async Task<T> NextAsync()

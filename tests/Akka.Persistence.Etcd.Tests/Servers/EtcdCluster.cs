@@ -1,10 +1,10 @@
+using Dcron.Testing.Servers;
+
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
 /// <summary>Three etcd members on loopback.</summary>
 internal sealed class EtcdCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly EtcdServer[] members;
     private readonly string peers;
 

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Persistence.Etcd.Tests.Client;
 using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Testing.Servers;
 
 [assembly: AssemblyFixture(typeof(SharedEtcd))]
 

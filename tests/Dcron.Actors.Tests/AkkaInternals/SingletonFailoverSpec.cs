@@ -13,8 +13,6 @@ namespace Dcron.Actors.Tests.AkkaInternals;
 /// <summary>This spec's own system is the younger of two scheduler nodes, beside an executor.</summary>
 public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Settings("scheduler"), "succession", output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly ActorSystem oldest = ActorSystem.Create("succession", Settings("scheduler"));
     private readonly ActorSystem executor = ActorSystem.Create("succession", Settings("executor"));
 

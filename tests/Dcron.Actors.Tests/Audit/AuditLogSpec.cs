@@ -18,7 +18,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 
     public AuditLogSpec()
     {
-        audit = new AuditLog(new AuditLink(new[] { Start(new Store { IsDown = true }), Start(store) }.AsReadOnly, Runs.Deadline), "a", clock, Sys.Log);
+        audit = new AuditLog(new AuditLink(new[] { Start(new Store { IsDown = true }), Start(store) }.AsReadOnly, Patience), "a", clock, Sys.Log);
 
         ICanTell Start(Store own) => Sys.ActorOf(Props.Create(() => new AuditActor(own, TimeSpan.FromDays(366), clock)));
     }
@@ -60,7 +60,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     public async Task Logs_what_it_owes_when_it_stops()
     {
         await RecordAsync(() => store.IsDown = true);
-        await EventFilter.Warning(contains: "\"outcome\":\"Done\"").ExpectOneAsync(Runs.Deadline, () => audit.CloseAsync(Runs.Deadline), Cancel);
+        await EventFilter.Warning(contains: "\"outcome\":\"Done\"").ExpectOneAsync(Patience, () => audit.CloseAsync(Patience), Cancel);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
         for (var i = 0; i < 1000; i++)
             audit.Note(new AuditEntry(new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"), "request", "a\0\n").Ended(AuditOutcome.Denied, ""));
         audit.Note(Asked.Ended(AuditOutcome.Denied, "no right"));
-        await audit.CloseAsync(Runs.Deadline);
+        await audit.CloseAsync(Patience);
 
         Assert.Equal([1, 960, .. Enumerable.Repeat(2, AuditTally.MostOfOne)], store.All.Select(entry => entry.Count));
         Assert.Equal((Asked.Who, "a  "), (store.All[0].Who, store.All[^1].Thing));

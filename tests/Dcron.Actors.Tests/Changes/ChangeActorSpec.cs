@@ -12,8 +12,6 @@ namespace Dcron.Actors.Tests.Changes;
 
 public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "changes", output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
 
     [Fact]

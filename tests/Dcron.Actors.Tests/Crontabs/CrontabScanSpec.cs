@@ -33,7 +33,7 @@ public sealed class CrontabScanSpec
         await scanning;
     }
 
-    private static Task UntilAsync(Func<bool> holds) => Until.TrueAsync("the problem changes", Until.Patience, holds);
+    private static Task UntilAsync(Func<bool> holds) => Until.TrueAsync("the problem changes", holds);
 
     /// <summary>Each scan waits until the test says whether it fails.</summary>
     private sealed class GatedWatcher : ICrontabWatcher

@@ -114,7 +114,7 @@ public sealed class DrainingSpec : TestKit
 
     private Task EndAsync() => EndAsync(CoordinatedShutdown.UnknownReason.Instance);
 
-    private Task EndAsync(CoordinatedShutdown.Reason reason) => CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Runs.Deadline, TimeProvider.System);
+    private Task EndAsync(CoordinatedShutdown.Reason reason) => CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Patience, TimeProvider.System);
 
     // Whoever waits may not have begun to when time passes, so it passes in steps until it has.
     private async Task<TimeSpan> AdvanceUntilAsync(Func<bool> isSo)

@@ -104,7 +104,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     private async Task<IActorRef> AdoptAsync()
     {
         Shims = new Shims(new ShimOptions(Settings.ShimProgram, "n1", Self, Settings.ShimFolder, Adopts: false), Clock, BootClock, _ => { });
-        await Shims.OpenAsync().WaitAsync(Runs.Deadline, TimeProvider.System);
+        await Shims.OpenAsync().WaitAsync(Patience, TimeProvider.System);
         return Start();
     }
 
@@ -116,8 +116,8 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
 
     private async Task RestartLeavesAllAsync(IActorRef executor, ScriptedShim shim)
     {
-        await executor.Ask<WorkStopped>(StopWork.ForRestart, Runs.Deadline);
-        await shim.Detached.WaitAsync(Runs.Deadline, TimeProvider.System);
+        await executor.Ask<WorkStopped>(StopWork.ForRestart, Patience);
+        await shim.Detached.WaitAsync(Patience, TimeProvider.System);
         Assert.Empty(shim.Stops);
     }
 }

@@ -100,5 +100,5 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         Assert.Equal(expected, FileDescriptors.SoftLimit(["Max processes             63                63                processes", line]));
 
     private static Task<NodeAttempts> ShowAsync(IActorRef executor, string job) =>
-        executor.Ask<NodeAttempts>(new AskAttempts(0) { Job = JobId.Of(job) }, Runs.Deadline);
+        executor.Ask<NodeAttempts>(new AskAttempts(0) { Job = JobId.Of(job) }, Patience);
 }

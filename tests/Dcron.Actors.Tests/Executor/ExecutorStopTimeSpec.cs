@@ -43,5 +43,5 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
         Assert.Equal(notice, row.Read(row.Write(notice)));
     }
 
-    private static Task<DateTimeOffset> StopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Runners.Tests.Runs.Deadline);
+    private static Task<DateTimeOffset> StopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience);
 }

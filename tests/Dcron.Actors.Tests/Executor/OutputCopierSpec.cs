@@ -101,7 +101,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
 
     private Task<WorkEnded> CopyAsync(WorkEnded ended, ILoggingAdapter? log = null, CancellationToken hurry = default) =>
         new OutputCopier(log ?? Sys.Log, TimeProvider.System, new SystemLog(Path.Combine(folder, "log")))
-            .CopyAsync(ended, NodeRules.Default.Allow, hurry).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+            .CopyAsync(ended, NodeRules.Default.Allow, hurry).AsTask().WaitAsync(Patience, TimeProvider.System);
 
     private static WorkEnded Ended(string output, params OutputCopy[] copies)
     {

@@ -23,7 +23,7 @@ internal sealed class ScriptedRunner(string kind = "shell") : IWorkRunner
         return await scripted.Ending;
     }
 
-    public Task<ScriptedRun> StartedAsync() => started.Reader.ReadAsync().AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+    public Task<ScriptedRun> StartedAsync() => started.Reader.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
 }
 
 internal sealed class ScriptedRun
@@ -47,5 +47,5 @@ internal sealed class ScriptedRun
     public void End(RunEnd end) => ending.TrySetResult(end);
 
     /// <summary>It has been told to end.</summary>
-    public Task StoppedAsync() => stopped.Task.WaitAsync(Runs.Deadline, TimeProvider.System);
+    public Task StoppedAsync() => stopped.Task.WaitAsync(Patience, TimeProvider.System);
 }

@@ -11,7 +11,7 @@ namespace Dcron.Actors.Tests.History;
 
 public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.loglevel = ERROR")
 {
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1), Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly FakeStore store = new();
     private readonly FakeTimeProvider clock = new(Noon);

@@ -120,7 +120,7 @@ public sealed class HistoryOutboxSpec
 
     [Fact]
     public void Every_record_is_delivered_whatever_is_lost_on_the_way() =>
-        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 9]).List[1, 60].Sample(steps =>
+        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 9]).List[1, 60].Seeded().Sample(steps =>
         {
             var tried = new HistoryOutbox();
             var (now, added) = (Noon, 0);

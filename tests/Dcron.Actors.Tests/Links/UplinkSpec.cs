@@ -109,7 +109,7 @@ public sealed class UplinkSpec : IAsyncDisposable
         var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => heard.Writer.TryWrite(message));
         system!.EventStream.Subscribe(subscriber, typeof(Warning));
 
-        await Until.TrueAsync("the executor logs the advice", Until.Patience, () =>
+        await Until.TrueAsync("the executor logs the advice", () =>
         {
             clock.Advance(TimeSpan.FromSeconds(1));
             return heard.Reader.TryRead(out var line) && line is Warning warning

@@ -12,8 +12,6 @@ namespace Dcron.Actors.Tests.Membership;
 /// <summary>An executor node in a cluster with one scheduler node, which is this spec's own system.</summary>
 public sealed class EvictionDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "outsider", output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly ActorSystem executor = ActorSystem.Create(
         "outsider", ConfigurationFactory.ParseString("akka.cluster.roles = [executor]\nakka.loglevel = OFF").WithFallback(StrictNode.Settings("cluster")));
 

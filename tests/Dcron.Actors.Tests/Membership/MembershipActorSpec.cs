@@ -17,8 +17,6 @@ namespace Dcron.Actors.Tests.Membership;
 /// <summary>Two real scheduler nodes, of which the first keeps the list in a store that the spec can take away.</summary>
 public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Settings("a"), "members", output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly ActorSystem other = ActorSystem.Create("members", Settings("b"));
     private readonly KeptList store = new();
     private readonly RollbackFile rollback = new(Path.Combine(Path.GetTempPath(), $"dcron-{Guid.NewGuid():n}.rollback"));
@@ -68,7 +66,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
 
         store.RollBack();
 
-        await Until.TrueAsync("the node downs itself", Patience, () => cause.Reason is not null);
+        await Until.TrueAsync("the node downs itself", () => cause.Reason is not null);
         Assert.StartsWith("the store has reverted to an older state", cause.Reason, StringComparison.Ordinal);
         Assert.True(rollback.Read() is { CatchUp: false, Paused: false });
     }

@@ -20,7 +20,7 @@ public sealed class MembershipSpec
     public void Keeps_its_promises_in_many_scenarios()
     {
         var broken = new ConcurrentBag<(Fault[] Scenario, BrokenPromise Promise)>();
-        Parallel.For(1, 51, number =>
+        Parallel.For(1, TestDepth.Share(50) + 1, number =>
         {
             var scenario = Scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
             try
@@ -41,7 +41,8 @@ public sealed class MembershipSpec
 
     /// <summary>New scenarios each time, for as long as CsCheck_Time says in seconds.</summary>
     [Fact(Explicit = true)]
-    public void Keeps_its_promises_whatever_happens() => Scenarios.Sample(scenario => Run(scenario, faultsCountAnew: true), iter: 300, print: Describe);
+    public void Keeps_its_promises_whatever_happens() =>
+        Scenarios.Seeded().Sample(scenario => Run(scenario, faultsCountAnew: true), iter: 300, print: Describe);
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));
 

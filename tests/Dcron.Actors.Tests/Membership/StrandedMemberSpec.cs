@@ -16,8 +16,6 @@ namespace Dcron.Actors.Tests.Membership;
 /// <summary>Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before it can tell the executor.</summary>
 public sealed class StrandedMemberSpec : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-
     private readonly ActorSystem s1 = Start("s1", NodeRoles.Scheduler);
     private readonly ActorSystem s2 = Start("s2", NodeRoles.Scheduler);
     private readonly ActorSystem executor = Start("e", NodeRoles.Executor);
@@ -54,7 +52,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(s1.Terminate(), s2.Terminate(), executor.Terminate());
 
-    private static Task UntilAsync(string what, Func<bool> isTrue) => Until.TrueAsync(what, Patience, isTrue);
+    private static Task UntilAsync(string what, Func<bool> isTrue) => Until.TrueAsync(what, isTrue);
 
     private static ActorSystem Start(string name, string role)
     {

@@ -13,7 +13,6 @@ namespace Dcron.Actors.Tests.Nodes;
 public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "crash", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly ActorSystem other = ActorSystem.Create("crash", ConfigurationFactory.ParseString("akka.cluster.roles = [executor]").WithFallback(StrictNode.Settings("cluster")));
 

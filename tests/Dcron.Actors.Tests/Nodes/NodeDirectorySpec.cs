@@ -19,7 +19,6 @@ namespace Dcron.Actors.Tests.Nodes;
 /// <summary>The directory of the only node of a cluster.</summary>
 public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.WithFallback(StrictNode.Settings("cluster")), "directory", output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly Config Node = ConfigurationFactory.ParseString(
         """
         akka.cluster.roles = [scheduler, executor, "name:n1", "tag:dc=eu", "setting:dcron.limits.cluster=10"]

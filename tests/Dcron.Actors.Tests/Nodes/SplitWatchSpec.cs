@@ -10,8 +10,6 @@ namespace Dcron.Actors.Tests.Nodes;
 /// <summary>Real nodes on a network that the test can break, one link at a time.</summary>
 public sealed class SplitWatchSpec : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-
     private readonly Dictionary<string, ActorSystem> nodes = new[] { "s1", "s2", "s3", "e1", "e2" }.ToDictionary(n => n, Start);
 
     public async ValueTask InitializeAsync()
@@ -61,5 +59,5 @@ public sealed class SplitWatchSpec : IAsyncLifetime
     private string Members(string node) =>
         string.Join(' ', Cluster.Get(nodes[node]).State.Members.Select(m => m.Roles.Single(r => r.StartsWith("name:", StringComparison.Ordinal))["name:".Length..]).Order(StringComparer.Ordinal));
 
-    private static Task UntilAsync(Func<bool> isTrue, string what) => Until.TrueAsync(what, Patience, isTrue);
+    private static Task UntilAsync(Func<bool> isTrue, string what) => Until.TrueAsync(what, isTrue);
 }

@@ -78,7 +78,7 @@ public sealed class SurvivorsSpec
 
     [Fact]
     public void Never_lets_two_parts_live_whatever_each_knows() =>
-        Gen.Select(Gen.Int[1, 5], Gen.Int[0, 4], Gen.Int[0, 255].Array[2], Gen.Bool.Array[81]).Sample((schedulers, executors, sides, heard) =>
+        Gen.Select(Gen.Int[1, 5], Gen.Int[0, 4], Gen.Int[0, 255].Array[2], Gen.Bool.Array[81]).Seeded().Sample((schedulers, executors, sides, heard) =>
         {
             var members = Members(string.Join(' ', [.. Enumerable.Range(1, schedulers).Select(i => $"s{i}"), .. Enumerable.Range(1, executors).Select(i => $"e{i}")]));
             // A clean split: either part knows only what its own members say.

@@ -64,7 +64,7 @@ public sealed class JobReadModelSpec
 
     [Fact]
     public void Pages_put_together_are_the_whole_list_whichever_way_they_are_asked_for() =>
-        Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3]).Sample((count, sort, descending, limit, distinct) =>
+        Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3]).Seeded().Sample((count, sort, descending, limit, distinct) =>
         {
             var picture = Picture([.. Enumerable.Range(0, count).Select(i => distinct == 0 ? Job($"j{i}") : Job($"j{i}").NextIn(i % distinct).Ended(Outcome.Failed, i / distinct))]);
             var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };

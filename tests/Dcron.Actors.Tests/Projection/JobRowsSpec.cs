@@ -13,7 +13,7 @@ public sealed class JobRowsSpec
     public void Is_a_sorted_list_whatever_comes_and_goes()
     {
         var change = Gen.Select(Gen.Int[0, 1500], Gen.Int[0, 3]);
-        change.Array[0, 900].Array[1, 8].Sample(steps =>
+        change.Array[0, 900].Array[1, 8].Seeded().Sample(steps =>
         {
             var (rows, model) = (JobRows.Empty, new SortedDictionary<JobId, JobView>());
             foreach (var step in steps)

@@ -114,7 +114,7 @@ public sealed class BadPeersSpec : TlsTest
 
     private static async Task<Socket> HearHelloAsync(TcpListener listener)
     {
-        var socket = await listener.AcceptSocketAsync().WaitAsync(TlsNode.Patience, TimeProvider.System);
+        var socket = await listener.AcceptSocketAsync().WaitAsync(Patience, TimeProvider.System);
         await socket.ReceiveAsync(new byte[1]);
         return socket;
     }
@@ -146,5 +146,5 @@ public sealed class BadPeersSpec : TlsTest
     }
 
     private static async Task UntilHungUpAsync(Stream stream) =>
-        await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadExactlyAsync(new byte[1]).AsTask().WaitAsync(TlsNode.Patience, TimeProvider.System));
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadExactlyAsync(new byte[1]).AsTask().WaitAsync(Patience, TimeProvider.System));
 }

@@ -50,7 +50,7 @@ public sealed class ForgeriesSpec : TlsTest
         first.System.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(first.System).WithRole("scheduler")), "proxy");
         var mediator = DistributedPubSub.Get(first.System).Mediator;
         mediator.Tell(new Put(first.Inbox));
-        await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), TlsNode.Patience);
+        await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), Patience);
         await web.JoinAsync(first);
         var (own, inbox, proxy) = (new Incarnation(web.Cluster.SelfUniqueAddress.Uid), (IInternalActorRef)web.Refer(first), web.Select(first, "user/proxy"));
         var (order, report) = (new OrderBatch(1, own, 1, []), new OrdersTaken(1, own, 1));

@@ -14,8 +14,6 @@ namespace Dcron.Actors.Tests.Remoting;
 /// <summary>An actor system on loopback with an inbox that keeps what it is told, and answers <see cref="Departing"/>, which every node may send.</summary>
 internal sealed class TlsNode
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly NodeTrust? trust;
 
     /// <param name="trust">Null: it speaks plain text.</param>

@@ -12,8 +12,6 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>A drained node, from the request to the executor.</summary>
 public sealed class DrainsSpec(ITestOutputHelper output) : OneNode(output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Stays_drained_under_the_next_scheduler_until_it_is_given_back()
     {

@@ -17,7 +17,6 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 {
     private static readonly JobDefinition Newer = Job(ConnectorKind.Nats, "jetstream", "true");
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly HeldMark mark = new();
 

@@ -12,8 +12,6 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>Limits on what runs at once, over all partitions and over a takeover.</summary>
 public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Runs_no_more_at_once_than_a_limit_allows_the_most_urgent_first()
     {

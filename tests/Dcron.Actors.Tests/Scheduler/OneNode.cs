@@ -28,7 +28,6 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>A cluster of one node: the real scheduler, partitions, link, executor and directory, under a clock that the test drives. Only the history is played.</summary>
 public abstract class OneNode : TestKit
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly Config Roles = ConfigurationFactory.ParseString("""akka.cluster.roles = [scheduler, executor, "name:n1"]""");
 
     private readonly SteppedBootClock bootClock;

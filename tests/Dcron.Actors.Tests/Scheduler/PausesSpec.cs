@@ -12,7 +12,6 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
 {
     private static readonly JobLabel Pool = new("pool", "db");
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task Pauses_all_jobs_with_a_label_and_resumes_them()

@@ -219,7 +219,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         Settings = Settings with { DoubtGrace = TimeSpan.FromSeconds(1) };
         var scheduler = await StartAllAsync();
         var watch = Sys.ActorOf(Props.Create(() => new CrashDetector(null, TimeProvider.System)), ClusterPeers.CrashDetectorName);
-        var executor = await Sys.ActorSelection($"/user/{ClusterPeers.ExecutorName}").ResolveOne(Runs.Deadline);
+        var executor = await Sys.ActorSelection($"/user/{ClusterPeers.ExecutorName}").ResolveOne(Patience);
         await RunAsync(scheduler, "running");
         await PutAsync(scheduler, Job("armed", $"@at {Instants.Text(Clock.GetUtcNow().AddSeconds(2))}"));
         await UntilAsync(scheduler, async () => !(await FindAsync(scheduler, "armed"))!.Open.IsEmpty, "the attempt is armed");
@@ -229,7 +229,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await Journal.HeldAsync();
         Clock.Advance(TimeSpan.FromSeconds(3));
         var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
-        if (reportsStop) await Draining.ReportStopAsync(Sys, self, await executor.Ask<DateTimeOffset>(AskStopTime.Instance, Runs.Deadline));
+        if (reportsStop) await Draining.ReportStopAsync(Sys, self, await executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience));
         await StopAsync(executor);
         Journal.LetGo();
         await FindAsync(scheduler, "armed");
@@ -240,7 +240,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
             await FindAsync(scheduler, "armed");
         }
 
-        await watch.Ask<ActorIdentity>(new Identify(null), Runs.Deadline);
+        await watch.Ask<ActorIdentity>(new Identify(null), Patience);
         RemoveNode(scheduler);
         await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "running"))!.Last is [{ Outcome: Outcome.Lost }], "what had started is lost");
 

@@ -54,7 +54,9 @@ public sealed class SchedulingSpec
         RunMany(AdoptionScenarios, 150, scenario => reached.Add(RunWithAdoption(scenario)));
 
         var (survived, fenced, cutOff) = (reached.Sum(r => r.Survived), reached.Sum(r => r.Fenced), reached.Sum(r => r.CutOff));
-        Assert.True(survived >= 100 && fenced >= 5 && cutOff >= 5, $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
+        Assert.True(
+            survived >= TestDepth.Share(100) && Math.Min(fenced, cutOff) >= TestDepth.Share(5),
+            $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
     }
 
     /// <summary>The same with jobs whose nodes start one after another.</summary>
@@ -76,7 +78,7 @@ public sealed class SchedulingSpec
         RunMany(Scenarios, 150, scenario => reached.Add(Run(scenario, followers: scenario.Length % 10 == 0, Cooling).CheckCooldowns()));
 
         var (runs, skips) = (reached.Sum(r => r.Runs), reached.Sum(r => r.Skips));
-        Assert.True(runs >= 1000 && skips >= 1000, $"Too few cases: {runs} runs, {skips} skips.");
+        Assert.True(Math.Min(runs, skips) >= TestDepth.Share(1000), $"Too few cases: {runs} runs, {skips} skips.");
 
         static JobDefinition Cooling(string name, int variant) => variant % 7 == 3
             ? Definition(name, variant)
@@ -90,14 +92,14 @@ public sealed class SchedulingSpec
         var pauses = new ConcurrentBag<int>();
         RunMany(Scenarios, 200, scenario => pauses.Add(Run(scenario, followers: scenario.Length % 10 == 0, Guarded).CheckFailureGuard()));
 
-        Assert.True(pauses.Sum() >= 100, $"Too few cases: {pauses.Sum()} pauses.");
+        Assert.True(pauses.Sum() >= TestDepth.Share(100), $"Too few cases: {pauses.Sum()} pauses.");
 
         static JobDefinition Guarded(string name, int variant) =>
             Definition(name, variant) with { PauseAfterFailures = variant % 7 == 3 ? 0 : 1 + variant / 5 % 3 };
     }
 
     private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
-        Parallel.For(1, count + 1, number =>
+        Parallel.For(1, TestDepth.Share(count) + 1, number =>
         {
             var scenario = scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
             try
@@ -114,8 +116,8 @@ public sealed class SchedulingSpec
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens()
     {
-        Scenarios.Sample(scenario => { Run(scenario, followers: scenario.Length % 4 == 0); }, iter: 1000, print: Describe);
-        AdoptionScenarios.Sample(scenario => { RunWithAdoption(scenario); }, iter: 1000, print: Describe);
+        Scenarios.Seeded().Sample(scenario => { Run(scenario, followers: scenario.Length % 4 == 0); }, iter: 1000, print: Describe);
+        AdoptionScenarios.Seeded().Sample(scenario => { RunWithAdoption(scenario); }, iter: 1000, print: Describe);
     }
 
     private static AdoptionCoverage RunWithAdoption(Step[] scenario) => Run(scenario, followers: scenario.Length % 20 == 0, ReturnGraces).Coverage;

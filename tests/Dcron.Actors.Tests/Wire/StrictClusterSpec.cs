@@ -11,8 +11,6 @@ namespace Dcron.Actors.Tests.Wire;
 /// <summary>What Akka itself says between nodes still passes: gossip, singleton, pubsub, death watch.</summary>
 public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "strict", output)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly ActorSystem first = ActorSystem.Create("strict", StrictNode.Settings("cluster"));
 
     [Fact]

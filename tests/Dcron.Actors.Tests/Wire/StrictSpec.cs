@@ -78,7 +78,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
 
     [Fact]
     public void Answers_any_bytes_with_a_message_or_a_refusal_that_names_the_type() =>
-        Gen.Select(Gen.OneOf([.. WireTable.Rows]), Gen.Byte.Array[0, 100]).Sample((row, bytes) =>
+        Gen.Select(Gen.OneOf([.. WireTable.Rows]), Gen.Byte.Array[0, 100]).Seeded().Sample((row, bytes) =>
         {
             try
             {

@@ -112,6 +112,6 @@ public sealed class WireTableSpec
     public void Reads_every_job_definition_as_it_was_written()
     {
         var row = WireTable.ByType[typeof(JobDefinition)];
-        GenJob.Any.Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Of(job));
+        GenJob.Any.Seeded().Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Of(job));
     }
 }

@@ -40,7 +40,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
         {
             kestrel.Limits.MinRequestBodyDataRate = null;
             kestrel.ConfigureEndpointDefaults(port => port.Protocols = HttpProtocols.Http2);
-            kestrel.ConfigureHttpsDefaults(https => https.HandshakeTimeout = Attempt.Deadline);
+            kestrel.ConfigureHttpsDefaults(https => https.HandshakeTimeout = Patience);
             kestrel.Listen(IPAddress.Loopback, 0);
             kestrel.Listen(IPAddress.Loopback, 0, port => port.UseHttps(X509Certificate2.CreateFromPemFile(folder.Certificate, folder.Key)));
             kestrel.Listen(IPAddress.Loopback, 0);

@@ -13,7 +13,7 @@ public sealed class KafkaCluster : IDisposable
 {
     private readonly IAdminClient owner = new AdminClientBuilder([new("test.mock.num.brokers", "2")]).SetLogHandler((_, _) => { }).Build();
 
-    public KafkaCluster() => Brokers = string.Join(',', owner.GetMetadata(Attempt.Deadline).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
+    public KafkaCluster() => Brokers = string.Join(',', owner.GetMetadata(Patience).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
 
     public string Brokers { get; }
 
@@ -24,7 +24,7 @@ public sealed class KafkaCluster : IDisposable
         var config = new ConsumerConfig { BootstrapServers = Brokers, GroupId = topic, EnableAutoCommit = false };
         using var consumer = new ConsumerBuilder<string?, string>(config).SetLogHandler((_, _) => { }).Build();
         consumer.Assign(Enumerable.Range(0, 4).Select(partition => new TopicPartitionOffset(topic, partition, Offset.Beginning)));
-        return consumer.Consume(Attempt.Deadline);
+        return consumer.Consume(Patience);
     }
 
     /// <summary>The client for .NET does not offer the controls of the mock, so they are called directly.</summary>

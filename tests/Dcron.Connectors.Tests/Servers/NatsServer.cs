@@ -33,9 +33,9 @@ public sealed class NatsServer : IAsyncLifetime
         {
             Url = Address,
             AuthOpts = new NatsAuthOpts { Username = "clerk", Password = Attempt.Password },
-            ConnectTimeout = Attempt.Deadline,
-            RequestTimeout = Attempt.Deadline,
-            CommandTimeout = Attempt.Deadline,
+            ConnectTimeout = Patience,
+            RequestTimeout = Patience,
+            CommandTimeout = Patience,
         });
     }
 
@@ -45,7 +45,7 @@ public sealed class NatsServer : IAsyncLifetime
         await using var subscription = await reader!.SubscribeCoreAsync<byte[]>(subject);
         await reader.PingAsync();
         await publish();
-        return await subscription.Msgs.ReadAsync().AsTask().WaitAsync(Attempt.Deadline, TimeProvider.System);
+        return await subscription.Msgs.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
     }
 
     public async ValueTask DisposeAsync()

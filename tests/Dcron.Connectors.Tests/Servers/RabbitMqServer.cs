@@ -43,7 +43,7 @@ public sealed class RabbitMqServer : IAsyncLifetime
         await folder.SaysAsync("Server startup complete");
         await folder.SaysAsync("started TLS");
         var factory = new ConnectionFactory { Uri = new Uri($"amqp://{Address}"), UserName = "clerk", Password = Attempt.Password };
-        factory.HandshakeContinuationTimeout = factory.ContinuationTimeout = Attempt.Deadline;
+        factory.HandshakeContinuationTimeout = factory.ContinuationTimeout = Patience;
         factory.AutomaticRecoveryEnabled = false;
         var reader = await factory.CreateConnectionAsync();
         Channel = await reader.CreateChannelAsync();

@@ -53,7 +53,7 @@ internal sealed class ServerFolder : IDisposable
     /// <summary>Waits for the log to match, and gives what did.</summary>
     public async Task<string> SaysAsync(string pattern)
     {
-        var wanted = new Regex(pattern, RegexOptions.None, Attempt.Deadline);
+        var wanted = new Regex(pattern, RegexOptions.None, Patience);
         await Attempt.UntilAsync(() => wanted.IsMatch(Log) || processes[^1].HasExited, () => Log);
         Assert.True(wanted.IsMatch(Log), Log);
         return wanted.Match(Log).Value;

@@ -27,7 +27,7 @@ public sealed class NotificationSimulationSpec
 
     public static TheoryData<string, bool, int> Scenarios => new(
         from type in new[] { "webhook", "http" }
-        from seed in Enumerable.Range(1, 10)
+        from seed in Enumerable.Range(1, TestDepth.Share(10))
         select (type, type == "webhook" && seed % 2 == 0, seed));
 
     [Theory]

@@ -34,7 +34,7 @@ public sealed class CalendarDocumentSpec
         };
 
     [Fact]
-    public void Reads_what_it_wrote_as_the_same_calendar() => Calendar.Sample(calendar =>
+    public void Reads_what_it_wrote_as_the_same_calendar() => Calendar.Seeded().Sample(calendar =>
     {
         var text = CalendarDocument.ToJson(calendar);
         Assert.Equal(calendar, Read(text));

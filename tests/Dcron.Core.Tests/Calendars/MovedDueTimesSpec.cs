@@ -28,7 +28,7 @@ public sealed class MovedDueTimesSpec
     [Fact]
     public void Are_those_of_the_schedule_each_moved_by_itself()
     {
-        Gen.Select(Text, Zone, Calendar, Day, Gen.Int[0, 86_399]).Sample((text, zone, calendar, day, second) =>
+        Gen.Select(Text, Zone, Calendar, Day, Gen.Int[0, 86_399]).Seeded().Sample((text, zone, calendar, day, second) =>
         {
             var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
             var bound = job.Bind(CalendarCatalogue.Of(1, [calendar]));
@@ -45,7 +45,7 @@ public sealed class MovedDueTimesSpec
     [Fact]
     public void Are_increasing_and_on_no_excluded_day()
     {
-        Gen.Select(Text, Zone, Calendar, Day).Sample((text, zone, calendar, day) =>
+        Gen.Select(Text, Zone, Calendar, Day).Seeded().Sample((text, zone, calendar, day) =>
         {
             var job = (Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] }).Bind(CalendarCatalogue.Of(1, [calendar]));
             var last = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero);
@@ -61,7 +61,7 @@ public sealed class MovedDueTimesSpec
     [Fact]
     public void Are_the_schedule_s_own_where_nothing_is_excluded()
     {
-        Gen.Select(Text, Zone, Day).Sample((text, zone, day) =>
+        Gen.Select(Text, Zone, Day).Seeded().Sample((text, zone, day) =>
         {
             var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Dates = [new DateOnly(1999, 1, 1)] };
             var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };

@@ -57,7 +57,7 @@ public sealed class FieldRevertSpec
     public void Every_field_is_reverted_or_kept_on_its_own()
     {
         var values = Gen.Int[0, 2].Array[Fields.Length];
-        Gen.Select(values, values, values).Sample(
+        Gen.Select(values, values, values).Seeded().Sample(
             (before, after, present) =>
             {
                 if (before.SequenceEqual(after)) return;
@@ -74,7 +74,7 @@ public sealed class FieldRevertSpec
 
     [Fact]
     public void Any_sequence_of_commands_in_one_change_is_reverted_to_its_start() =>
-        Gen.Int[0, 2].Array[Fields.Length].Select(Job).Null().Array[2, 6].Sample(
+        Gen.Int[0, 2].Array[Fields.Length].Select(Job).Null().Array[2, 6].Seeded().Sample(
             states =>
             {
                 var steps = states.Zip(states.Skip(1), (before, after) => after is null ? Delete(before) : Put(before, after)).SelectMany(one => one).ToList();

@@ -56,7 +56,7 @@ public sealed class ExclusionsSpec
         var zones = Gen.OneOf<string?>(null, "Europe/Berlin", "America/New_York", "Australia/Lord_Howe");
         var day = Gen.Int[0, 500].Select(n => new DateOnly(2025, 10, 1).AddDays(n));
         var windows = Gen.OneOf("0 22 * * FRI", "30 1 * * *", "@every 5h", "@at 2026-03-29T00:30:00Z");
-        Gen.Select(zones, zones, day.Array[0, 6], windows.Array[0, 2], Gen.Int[1, 400], day, Gen.Int[0, 86_399]).Sample((job, zone, dates, starts, minutes, on, second) =>
+        Gen.Select(zones, zones, day.Array[0, 6], windows.Array[0, 2], Gen.Int[1, 400], day, Gen.Int[0, 86_399]).Seeded().Sample((job, zone, dates, starts, minutes, on, second) =>
         {
             var calendar = new CalendarDefinition { Name = Name, TimeZone = zone, Dates = [.. dates, on], Windows = [.. starts.Select(s => Window(s, $"{minutes}m", zone))] };
             var bound = Bound(calendar, zone: job);

@@ -138,7 +138,7 @@ public sealed class JobDocumentRoundTripSpec
 
     [Fact]
     public void Reads_what_it_wrote_as_the_same_definition_and_writes_that_as_the_same_text() =>
-        Job.Sample(job =>
+        Job.Seeded().Sample(job =>
         {
             var text = JobDocument.ToJson(job);
             var read = JobDocumentSpec.Read(text);
@@ -148,7 +148,7 @@ public sealed class JobDocumentRoundTripSpec
 
     [Fact]
     public void Writes_its_members_in_the_order_that_it_tells() =>
-        Job.Sample(job =>
+        Job.Seeded().Sample(job =>
         {
             using var json = JsonDocument.Parse(JobDocument.ToJson(job));
             var written = json.RootElement.EnumerateObject().Select(member => member.Name).ToList();
@@ -157,7 +157,7 @@ public sealed class JobDocumentRoundTripSpec
 
     [Fact]
     public void Answers_any_mutilated_document_with_a_definition_or_with_problems() =>
-        Gen.Select(Job, Gen.Int[0, 10_000], OneOf("0", "\"\"", "null", "[]", "{}", "true", "-1e99", "\"\\ud800\"")).Sample((job, at, value) =>
+        Gen.Select(Job, Gen.Int[0, 10_000], OneOf("0", "\"\"", "null", "[]", "{}", "true", "-1e99", "\"\\ud800\"")).Seeded().Sample((job, at, value) =>
         {
             var text = JobDocument.ToJson(job);
             var colon = text.IndexOf(':', at % text.Length);

@@ -195,7 +195,7 @@ public sealed class OverlapLedgerSpec
     [Fact]
     public void Never_runs_two_at_once_and_never_gets_stuck() =>
         Gen.Select(Gen.Int[1, 3], Gen.Select(Gen.Int[0, 20], Gen.Bool).Array[1, 12], Gen.Select(Gen.Int[0, 4], Gen.Int[0, 20]).Array[0, 80])
-            .Sample((policy, armed, steps) => new LedgerRun((OverlapPolicy)policy, armed).Go(steps));
+            .Seeded().Sample((policy, armed, steps) => new LedgerRun((OverlapPolicy)policy, armed).Go(steps));
 
     private void Arm(params ArmedAttempt[] attempts)
     {

@@ -142,7 +142,7 @@ public sealed class AccountingSpec
 
     [Fact]
     public void Has_one_entry_for_every_due_time_whatever_is_known() =>
-        Gen.Select(Gen.Int[0, 4].Array[1, 60], Gen.Int[0, 70], Gen.Int[0, 20], (fates, now, changed) => (fates, now, changed)).Sample(x =>
+        Gen.Select(Gen.Int[0, 4].Array[1, 60], Gen.Int[0, 70], Gen.Int[0, 20], (fates, now, changed) => (fates, now, changed)).Seeded().Sample(x =>
         {
             var executions = Minutes(x.fates, 1).Select(m => Recorded(m, "n1/1 Succeeded")).ToArray();
             var skips = Minutes(x.fates, 2).Select(m => Skip(m - 1, m)).ToArray();

@@ -9,7 +9,7 @@ public sealed class RecentOutcomesSpec
 {
     [Fact]
     public void Keeps_the_last_twenty_whatever_they_are() =>
-        Gen.Enum<Outcome>().Array[0, 50].Sample(all =>
+        Gen.Enum<Outcome>().Array[0, 50].Seeded().Sample(all =>
         {
             var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.With(outcome));
 

@@ -9,7 +9,7 @@ namespace Dcron.Core.Tests.Night;
 /// <summary>Cause extraction on the output of real programs. Failures/capture.sh has the command that produced each fixture.</summary>
 public sealed class RealFailuresSpec
 {
-    private static readonly string Folder = Path.Combine(SourceTree.Root, "tests", "Dcron.Core.Tests", "Night", "Failures");
+    private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Dcron.Core.Tests", "Night", "Failures");
 
     [Theory]
     [InlineData("python-key-chf", "KeyError: 'CHF'")]

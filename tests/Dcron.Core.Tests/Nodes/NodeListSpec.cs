@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests.Nodes;
 public sealed class NodeListSpec
 {
     [Fact]
-    public void Finds_what_a_walk_through_all_nodes_finds_after_every_change() => Gen.Select(Gen.Int[0, 9], Gen.Int[-4, 8]).Array[40].Sample(
+    public void Finds_what_a_walk_through_all_nodes_finds_after_every_change() => Gen.Select(Gen.Int[0, 9], Gen.Int[-4, 8]).Array[40].Seeded().Sample(
         changes =>
         {
             var (indexed, plain) = (new NodeList(), new SortedDictionary<string, NodeInfo>(StringComparer.Ordinal));

@@ -44,7 +44,7 @@ public sealed class RosterSpec
 
     [Fact]
     public void Says_the_same_of_what_it_still_knows_however_often_changes_were_drawn_together() =>
-        Gen.Select(Gen.Int[0, 4], Gen.Enum<NodeStanding>()).Array[1_100, 1_400].Sample(
+        Gen.Select(Gen.Int[0, 4], Gen.Enum<NodeStanding>()).Array[1_100, 1_400].Seeded().Sample(
             drawn =>
             {
                 var changes = drawn.Select((d, i) => At(i, $"n{d.Item1}", d.Item2)).ToList();

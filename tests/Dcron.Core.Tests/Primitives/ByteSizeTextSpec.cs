@@ -26,5 +26,5 @@ public sealed class ByteSizeTextSpec
 
     [Fact]
     public void Reads_every_size_that_it_writes() =>
-        Gen.Long[0, long.MaxValue].Sample(bytes => ByteSizeText.TryParse(ByteSizeText.Format(bytes), out var read) && read == bytes);
+        Gen.Long[0, long.MaxValue].Seeded().Sample(bytes => ByteSizeText.TryParse(ByteSizeText.Format(bytes), out var read) && read == bytes);
 }

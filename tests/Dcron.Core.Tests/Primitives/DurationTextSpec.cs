@@ -59,7 +59,7 @@ public sealed class DurationTextSpec
 
     [Fact]
     public void Reads_back_what_it_writes() =>
-        Gen.Long[0, TimeSpan.MaxValue.Ticks / TimeSpan.TicksPerMillisecond].Sample(milliseconds =>
+        Gen.Long[0, TimeSpan.MaxValue.Ticks / TimeSpan.TicksPerMillisecond].Seeded().Sample(milliseconds =>
         {
             var span = TimeSpan.FromTicks(milliseconds * TimeSpan.TicksPerMillisecond);
             return DurationText.Parse(DurationText.Format(span)) == span;

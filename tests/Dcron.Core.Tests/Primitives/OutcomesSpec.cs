@@ -42,7 +42,7 @@ public sealed class OutcomesSpec
             .List[1, 8]
             .Select(list => list.DistinctBy(a => (a.Node, a.Number)).ToList())
             .SelectMany(list => Gen.Shuffle(list.ToArray()).Select(shuffled => (list, shuffled)))
-            .Sample((list, shuffled) => Outcomes.Of(list) == Outcomes.Of(shuffled) && Outcomes.Decisive(list).Outcome == Outcomes.Of(list));
+            .Seeded().Sample((list, shuffled) => Outcomes.Of(list) == Outcomes.Of(shuffled) && Outcomes.Decisive(list).Outcome == Outcomes.Of(list));
 
     private static List<(string, int, Outcome)> Parse(string text) => text.Split(", ")
         .Select(one => one.Split('/', ' '))

@@ -32,7 +32,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Settles_every_due_time_once_however_long_a_window_is() => Gen.Select(Gen.Int[1, 7], Gen.Int[1, 29]).Sample((every, seconds) =>
+    public void Settles_every_due_time_once_however_long_a_window_is() => Gen.Select(Gen.Int[1, 7], Gen.Int[1, 29]).Seeded().Sample((every, seconds) =>
     {
         var window = new CalendarWindow(ScheduleParser.Parse("@every 30s", null, JobId.Of("c")), TimeSpan.FromSeconds(seconds));
         var story = new Story { ArmAhead = TimeSpan.Zero }.Know(new CalendarDefinition { Name = Name, Windows = [window] });

@@ -15,7 +15,7 @@ public sealed class ChainPropertiesSpec
     {
         var follower = Gen.Select(Gen.Int[1, 1000], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>());
         var step = Gen.Select(Gen.Int[0, 13], Gen.Int[0, 1000], Gen.Int[1, 6]);
-        Gen.Select(follower.Array[2, 5], step.Array[1, 50]).Sample((followers, steps) =>
+        Gen.Select(follower.Array[2, 5], step.Array[1, 50]).Seeded().Sample((followers, steps) =>
         {
             var chain = Build(followers);
             var time = 0;

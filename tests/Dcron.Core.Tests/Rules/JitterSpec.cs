@@ -10,7 +10,7 @@ public sealed class JitterSpec
     [Fact]
     public void Starts_within_the_window_after_the_due_time_at_an_instant_that_the_identity_decides()
     {
-        Gen.Select(Gen.Int[0, 1_000_000], Gen.Int[0, 7200]).Sample((due, seconds) =>
+        Gen.Select(Gen.Int[0, 1_000_000], Gen.Int[0, 7200]).Seeded().Sample((due, seconds) =>
         {
             var job = Story.Definition("@every 1s") with { Jitter = TimeSpan.FromSeconds(seconds) };
             var at = Story.Noon.AddSeconds(due);

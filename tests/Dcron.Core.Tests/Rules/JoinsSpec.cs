@@ -256,7 +256,7 @@ public sealed class JoinsSpec
     public void Settles_each_due_time_exactly_once_in_any_order()
     {
         var end = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 8], Gen.Int[1, 6]);
-        Gen.Select(end.Array[1, 60], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>()).Sample((ends, on, join) =>
+        Gen.Select(end.Array[1, 60], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>()).Seeded().Sample((ends, on, join) =>
         {
             var story = Story.Of(Story.After(on, join, "p0", "p1", "p2")).At(100);
             var told = new Dictionary<(int, int), (long Number, Outcome Outcome)>();

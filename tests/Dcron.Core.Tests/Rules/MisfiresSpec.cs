@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
@@ -80,14 +80,16 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Skip)]
     [InlineData(CatchUp.Latest)]
     [InlineData(CatchUp.All)]
-    public void Settles_two_weeks_of_an_every_second_job_in_no_time(CatchUp policy)
+    public void Settles_two_weeks_of_an_every_second_job_without_visiting_each_due_time(CatchUp policy)
     {
-        var story = Story.Of(Story.Definition("* * * * * *") with { Misfire = new MisfirePolicy(policy, TimeSpan.FromDays(30)) });
-        var watch = Stopwatch.StartNew();
+        var job = Story.Definition("* * * * * *");
+        var schedule = new CountingSchedule(job.Schedule);
+        var story = Story.Of(job with { Schedule = schedule, Misfire = new MisfirePolicy(policy, TimeSpan.FromDays(30)) });
+        schedule.Evaluations = 0;
         story.At(14 * 86400).Plan();
 
-        // A million due times one by one would take far longer.
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(5), $"It took {watch.Elapsed}");
+        // There are more than a million due times.
+        Assert.InRange(schedule.Evaluations, 0, 50_000);
         Assert.True(story.Events.Count < 1200, $"{story.Events.Count} events");
     }
 
@@ -132,6 +134,17 @@ public sealed class MisfiresSpec
         {
             var entries = (once.Contains(due) ? 1 : 0) + skips.Count(s => s.After < due && due <= s.Through);
             Assert.True(entries == 1, $"{due:O} has {entries} entries");
+        }
+    }
+
+    private sealed class CountingSchedule(Schedule counted) : Schedule(counted.Text, counted.TimeZone)
+    {
+        public int Evaluations { get; set; }
+
+        public override DateTimeOffset? Next(DateTimeOffset after)
+        {
+            Evaluations++;
+            return counted.Next(after);
         }
     }
 }

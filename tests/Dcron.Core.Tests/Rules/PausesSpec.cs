@@ -214,7 +214,7 @@ public sealed class PausesSpec
     [Fact]
     public void Is_paused_exactly_while_something_holds_it()
     {
-        Gen.Select(Gen.Int[0, 6], Gen.Int[1, 8]).Array[1, 30].Sample(steps =>
+        Gen.Select(Gen.Int[0, 6], Gen.Int[1, 8]).Array[1, 30].Seeded().Sample(steps =>
         {
             var story = Story.Of(Labelled);
             DateTimeOffset? until = null;

@@ -53,7 +53,7 @@ public sealed class PlacementSpec
     [Fact]
     public void Round_robin_is_fair_however_the_due_times_fall()
     {
-        Gen.Int[1, 40].Array[9, 60].Sample(waits =>
+        Gen.Int[1, 40].Array[9, 60].Seeded().Sample(waits =>
         {
             var story = new Story { Nodes = [.. Three], ArmAhead = TimeSpan.Zero };
             story.Put(Job("@every 1s", PlacementPolicy.RoundRobin));

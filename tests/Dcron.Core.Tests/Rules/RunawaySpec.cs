@@ -80,7 +80,7 @@ public sealed class RunawaySpec
     [Fact]
     public void Never_touches_an_honest_job()
     {
-        Gen.Select(Gen.Int[0, 7], Gen.Int[1, 4]).Array[10, 25].Sample(steps =>
+        Gen.Select(Gen.Int[0, 7], Gen.Int[1, 4]).Array[10, 25].Seeded().Sample(steps =>
         {
             // Far less than the default: a hundred runs, and what the schedule asks for, ten times over.
             var story = new Story { Runaway = new RunawayLimits(10, 150) };

@@ -158,7 +158,7 @@ public sealed class SlotQueueSpec
     [Fact]
     public void Never_lets_more_run_than_the_limits_say_and_serves_everyone()
     {
-        Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19]).Array[20, 200].Sample(steps =>
+        Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19]).Array[20, 200].Seeded().Sample(steps =>
         {
             var world = new World();
             foreach (var (what, which) in steps) world.Step(what, which);

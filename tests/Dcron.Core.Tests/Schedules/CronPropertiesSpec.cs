@@ -16,7 +16,7 @@ public sealed class CronPropertiesSpec
 
     [Fact]
     public void Next_agrees_with_brute_force_over_every_change_of_clocks() =>
-        Gen.Select(CronSample.Any, Change, Start).Sample(
+        Gen.Select(CronSample.Any, Change, Start).Seeded().Sample(
             (sample, change, start) =>
             {
                 var after = change.At.AddMinutes(start);
@@ -29,7 +29,7 @@ public sealed class CronPropertiesSpec
 
     [Fact]
     public void Next_strictly_increases_in_whole_seconds_of_utc() =>
-        Gen.Select(CronSample.Any, Change, Gen.Long[-5 * TimeSpan.TicksPerDay, 5 * TimeSpan.TicksPerDay]).Sample(
+        Gen.Select(CronSample.Any, Change, Gen.Long[-5 * TimeSpan.TicksPerDay, 5 * TimeSpan.TicksPerDay]).Seeded().Sample(
             (sample, change, ticks) =>
             {
                 if (!TryParse(sample.Text, change.ZoneId, out var schedule)) return;
@@ -46,7 +46,7 @@ public sealed class CronPropertiesSpec
 
     [Fact]
     public void Next_does_not_depend_on_where_the_search_begins() =>
-        Gen.Select(CronSample.Any, Change, Gen.Int[-3000, 3000], Gen.Int[0, 3000]).Sample(
+        Gen.Select(CronSample.Any, Change, Gen.Int[-3000, 3000], Gen.Int[0, 3000]).Seeded().Sample(
             (sample, change, start, later) =>
             {
                 if (!TryParse(sample.Text, change.ZoneId, out var schedule)) return;
@@ -66,7 +66,7 @@ public sealed class CronPropertiesSpec
     public void The_rule_is_that_of_Cronos_where_its_zone_arithmetic_holds(string zoneId)
     {
         var zone = TimeZoneInfo.FindSystemTimeZoneById(zoneId);
-        Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)]).Sample(
+        Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)]).Seeded().Sample(
             (sample, from) =>
             {
                 if (!TryParse(sample.Text, zoneId, out var schedule)) return;

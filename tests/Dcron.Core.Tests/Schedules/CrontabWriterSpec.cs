@@ -30,7 +30,7 @@ public sealed class CrontabWriterSpec
 
     [Fact]
     public void What_is_read_and_written_reads_back_the_same() =>
-        Text.Sample(text =>
+        Text.Seeded().Sample(text =>
         {
             var first = Read(text);
             var written = CrontabWriter.Write(first.Select(job => job.Definition), system: true);

@@ -77,7 +77,7 @@ public sealed class ScheduleWordsSpec
         var field = Gen.OneOf(
             day.Select(n => $"{n}"), Gen.Select(day, day, (a, b) => $"{a}-{b}"), step.Select(n => $"*/{n}"), Gen.Select(day, step, (a, n) => $"{a}/{n}"),
             Gen.Select(day, day, step, (a, b, n) => $"{a}-{b}/{n}"), Gen.Select(day, day, (a, b) => $"{a},{b}"));
-        field.Sample(weekday =>
+        field.Seeded().Sample(weekday =>
         {
             // A range back from the second Sunday in steps may be never due, and is told as it stands.
             if (!ScheduleParser.TryParse($"0 0 * * {weekday}", null, Job, out var schedule, out _)) return;
@@ -97,7 +97,7 @@ public sealed class ScheduleWordsSpec
         var field = Gen.OneOf(
             number.Select(n => $"{n}"), Gen.Select(number, number, (a, b) => $"{a}-{b}"), Gen.Int[1, 23].Select(n => $"*/{n}"),
             Gen.Select(number, Gen.Int[1, 12], (a, n) => $"{a}/{n}"), Gen.Select(number, number, Gen.Int[1, 5], (a, b, n) => $"{a}-{b}/{n}"), Gen.Select(number, number, (a, b) => $"{a},{b}"));
-        field.Sample(hour =>
+        field.Seeded().Sample(hour =>
         {
             var schedule = ScheduleParser.Parse($"0 {hour} * * *", null, Job);
             var words = ScheduleWords.Of(schedule);

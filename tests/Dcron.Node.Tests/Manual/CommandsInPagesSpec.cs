@@ -42,7 +42,7 @@ public sealed partial class CommandsInPagesSpec
     [Fact]
     public void Every_verb_of_the_build_is_there()
     {
-        var verbs = BuildVerb().Match(File.ReadAllText(Path.Combine(Page.Root, "build.sh"))).Groups["verbs"].Value.Split(" | ");
+        var verbs = BuildVerb().Match(File.ReadAllText(Repository.PathOf("build.sh"))).Groups["verbs"].Value.Split(" | ");
 
         Assert.Contains("run", verbs);
         Page.AssertNone(

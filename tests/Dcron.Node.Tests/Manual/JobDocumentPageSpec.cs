@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Dcron.Api.Description;
 using Dcron.Cli.Commands;
-using Dcron.Node.Tests.Api;
 
 namespace Dcron.Node.Tests.Manual;
 

@@ -49,7 +49,7 @@ public sealed partial class NamesInPagesSpec
             select $"{page}: {path}");
     }
 
-    private static bool Exists(string path) => File.Exists(Path.Combine(Page.Root, path)) || Directory.Exists(Path.Combine(Page.Root, path));
+    private static bool Exists(string path) => File.Exists(Repository.PathOf(path)) || Directory.Exists(Repository.PathOf(path));
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 

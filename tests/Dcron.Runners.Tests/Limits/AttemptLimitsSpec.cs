@@ -96,7 +96,7 @@ public sealed class AttemptLimitsSpec : IDisposable
         var ending = RunnerSet.All(node.Rules(InCgroup)).RunAsync(run, stop.Token).AsTask();
         await Runs.Until(() => run.Output.ToText() == "ready\n", "it has started");
         if (isStopped) await stop.CancelAsync();
-        await ending.WaitAsync(Runs.Deadline, TimeProvider.System);
+        await ending.WaitAsync(Patience, TimeProvider.System);
 
         Assert.Equal(written, await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(node.Data, "cgroup.kill", SearchOption.AllDirectories))));
     }

@@ -35,7 +35,7 @@ public sealed class OutputBufferSpec
 
     [Fact]
     public void Keeps_the_same_however_the_writes_are_cut() =>
-        Gen.Select(Gen.Byte.Array[0, 200], Gen.Int[0, 64], Gen.Int[1, 20]).Sample((bytes, capacity, step) =>
+        Gen.Select(Gen.Byte.Array[0, 200], Gen.Int[0, 64], Gen.Int[1, 20]).Seeded().Sample((bytes, capacity, step) =>
         {
             var whole = new OutputBuffer(capacity);
             whole.Append(bytes);
@@ -46,7 +46,7 @@ public sealed class OutputBufferSpec
 
     [Fact]
     public void Keeps_exactly_head_and_tail_of_plain_text() =>
-        Gen.Select(Gen.Char['a', 'z'].Array[0, 200], Gen.Int[0, 64]).Sample((chars, capacity) =>
+        Gen.Select(Gen.Char['a', 'z'].Array[0, 200], Gen.Int[0, 64]).Seeded().Sample((chars, capacity) =>
         {
             var buffer = new OutputBuffer(capacity);
             buffer.Append(new string(chars));
@@ -59,7 +59,7 @@ public sealed class OutputBufferSpec
 
     [Fact]
     public void Never_splits_a_character_at_the_cut() =>
-        Gen.Select(Gen.Int[1, 60], Gen.Int[0, 3]).Sample((capacity, shift) =>
+        Gen.Select(Gen.Int[1, 60], Gen.Int[0, 3]).Seeded().Sample((capacity, shift) =>
         {
             var buffer = new OutputBuffer(capacity);
             var text = new string('x', shift) + string.Concat(Enumerable.Repeat("é€😀", 30));
@@ -109,7 +109,8 @@ public sealed class OutputBufferSpec
 
     [Fact]
     public void Is_read_part_by_part_as_it_was_written_however_it_is_cut() =>
-        Gen.Select(Gen.Int[0, 4].Select(i => Letters[i]).Array[0, 60], Gen.Int[0, 80], Gen.Int[4, 20], Gen.Int[1, 9]).Sample((letters, capacity, most, step) =>
+        Gen.Select(Gen.Int[0, 4].Select(i => Letters[i]).Array[0, 60], Gen.Int[0, 80], Gen.Int[4, 20], Gen.Int[1, 9])
+            .Seeded().Sample((letters, capacity, most, step) =>
         {
             var buffer = new OutputBuffer(capacity);
             var all = Encoding.UTF8.GetBytes(string.Concat(letters));

@@ -281,12 +281,12 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     private async Task<WorkEnded> RunAsync(Run run, string settings = "") => await CopyAsync(
-        run, await RunnerSet.All(node.Rules(settings)).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System));
+        run, await RunnerSet.All(node.Rules(settings)).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System));
 
     private Task<WorkEnded> CopyAsync(Run run, RunEnd end)
     {
         var ended = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, default, run.Output) { Files = end.Files };
         return new OutputCopier(NoLogger.Instance, run.Clock, new SystemLog(Path.Combine(node.Data, "syslog")))
-            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
     }
 }

@@ -64,7 +64,7 @@ public sealed class MacPathsSpec
         Assert.NotNull(orphans.Take(attempt with { Process = identity with { Started = identity.Started - 1 } }));
         Assert.Null(orphans.Take(attempt with { Process = identity }));
 
-        await Task.WhenAll(ending, ended.Task).WaitAsync(Runs.Deadline, TimeProvider.System);
+        await Task.WhenAll(ending, ended.Task).WaitAsync(Patience, TimeProvider.System);
         await Runs.Until(() => ProcessIdentity.Of(child) is null, "its child is gone");
     }
 

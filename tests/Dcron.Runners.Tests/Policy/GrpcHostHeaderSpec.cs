@@ -22,7 +22,7 @@ public sealed class GrpcHostHeaderSpec : IDisposable
         var work = new ConnectorWork { Connector = kind }.With("url", url).With(ConnectorWork.Header + header, "other.localhost");
         var rules = node.Rules("""allow.urls = ["http://localhost:1/*", "nats://localhost:1"]""");
 
-        var end = await RunnerSet.All(rules, connector).RunAsync(Runs.Of(work), CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+        var end = await RunnerSet.All(rules, connector).RunAsync(Runs.Of(work), CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
 
         Assert.Equal(allowed ? 1 : 0, connector.Calls);
         Assert.Matches(allowed ? "^$" : $"^not sent: work.headers.{header} ", end.Reason);

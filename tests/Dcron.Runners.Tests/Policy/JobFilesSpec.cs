@@ -65,7 +65,7 @@ public sealed class JobFilesSpec : IDisposable
             _ => new ConnectorWork { Connector = connector.Kind }.With("url", "tls://localhost:1").With(field, path),
         };
         var running = RunnerSet.All(node.Rules(settings), connector).RunAsync(Runs.Of(work), CancellationToken.None).AsTask();
-        return (await running.WaitAsync(Runs.Deadline, TimeProvider.System)).Reason.Replace(node.Data, "DATA", StringComparison.Ordinal);
+        return (await running.WaitAsync(Patience, TimeProvider.System)).Reason.Replace(node.Data, "DATA", StringComparison.Ordinal);
     }
 
     private sealed class RecordingConnector : IConnector

@@ -121,7 +121,7 @@ public sealed class JobSecretsSpec : IDisposable
     public void Masks_the_same_however_the_output_is_cut_into_pieces()
     {
         var forms = SecretForms.Of(["abababab", "ababcdcdä"]);
-        Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12]).Sample((words, size) =>
+        Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12]).Seeded().Sample((words, size) =>
         {
             var (text, mask) = (string.Concat(words), new SecretMask(forms));
             var pieces = Encoding.UTF8.GetBytes(text).Chunk(size).SelectMany(piece => mask.Pass(piece).ToArray()).ToList();

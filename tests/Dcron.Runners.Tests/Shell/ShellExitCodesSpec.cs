@@ -29,7 +29,7 @@ public sealed class ShellExitCodesSpec
         using var stop = new CancellationTokenSource();
         var run = Runs.Of(new ShellWork { Command = "trap 'exit 24' TERM; echo ready; while :; do sleep 0.01; done", SuccessExitCodes = [24] });
         var ending = new ShellRunner().RunAsync(run, stop.Token).AsTask();
-        await Until.TrueAsync("the trap is set", TimeSpan.FromSeconds(60), () => run.Output.Written > 0);
+        await Until.TrueAsync("the trap is set", () => run.Output.Written > 0);
 
         await stop.CancelAsync();
 

@@ -71,7 +71,10 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Tells_the_job_what_it_runs_for()
     {
-        var run = Runs.Of(new ShellWork { Command = "env | grep ^DCRON_ | grep -v ^DCRON_PUBLISHED= | sort" }, trigger: Trigger.CatchUp);
+        // Without the variables that the test process has, such as DCRON_GOLDEN.
+        var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("DCRON_", StringComparison.Ordinal));
+        var filters = string.Concat(inherited.Select(name => $" | grep -v ^{name}="));
+        var run = Runs.Of(new ShellWork { Command = $"env | grep ^DCRON_{filters} | sort" }, trigger: Trigger.CatchUp);
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
         Assert.Equal(
             """

@@ -52,7 +52,7 @@ public sealed class ShimClockSpec : IDisposable
 
         var successor = await AttachAsync(Assert.Single(ShimSocket.In(Sockets)).Connect()!);
         await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "", TestContext.Current.CancellationToken);
-        var end = await Assert.Single(successor.Held).WaitAsync(run, CancellationToken.None).WaitAsync(Runs.Deadline, TimeProvider.System);
+        var end = await Assert.Single(successor.Held).WaitAsync(run, CancellationToken.None).WaitAsync(Patience, TimeProvider.System);
         Assert.Equal(Outcome.Succeeded, end.Outcome);
         server.Terminate();
         await successor.Detach();
@@ -75,7 +75,7 @@ public sealed class ShimClockSpec : IDisposable
     private static async Task<ShimConnection> AttachAsync(Socket socket)
     {
         var connection = new ShimConnection(ShimChannel.Over(socket), killShim: () => { }, Runs.Node) { Pid = 0 };
-        Assert.NotNull(await connection.OpenAsync(Runs.Deadline, TimeProvider.System));
+        Assert.NotNull(await connection.OpenAsync(Patience, TimeProvider.System));
         return connection;
     }
 
@@ -96,7 +96,7 @@ public sealed class ShimClockSpec : IDisposable
         start.Held = new Held { Attempt = run.Attempt.Id.ToString(), OutputLimit = 1024 };
         node.Start(start, run);
         await Runs.Until(() => run.Output.ToText() == "begun\n", "the command has begun");
-        return (server, serving.WaitAsync(Runs.Deadline, TimeProvider.System), node);
+        return (server, serving.WaitAsync(Patience, TimeProvider.System), node);
     }
 
     /// <summary>Its timers are real, so that a shim can supervise a process under it.</summary>

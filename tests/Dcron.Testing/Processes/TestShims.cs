@@ -18,7 +18,7 @@ public sealed class TestShims : IAsyncDisposable
     public Task UntilNoneAsync() => Until.SeenAsync("no shim remains", () => Task.FromResult(string.Join(' ', Running)), ids => ids.Length == 0);
 
     public async ValueTask DisposeAsync() =>
-        await Until.TrueAsync("all shims are killed", Until.Patience, () => Visit(shim => shim.Kill(entireProcessTree: true)).Count == 0);
+        await Until.TrueAsync("all shims are killed", () => Visit(shim => shim.Kill(entireProcessTree: true)).Count == 0);
 
     private List<int> Visit(Action<Process> action)
     {

@@ -10,8 +10,6 @@ namespace Dcron.Actors.Tests.Executor.Starts;
 /// <summary>Real processes that an earlier process of the node is said to have left behind.</summary>
 public sealed class OrphansSpec
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly TaskCompletionSource<OrphanEnded> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     [Fact]

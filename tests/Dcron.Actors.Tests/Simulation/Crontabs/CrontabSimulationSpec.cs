@@ -11,7 +11,7 @@ public sealed class CrontabSimulationSpec
     private static readonly Line Steady = new("steady");
 
     [Fact]
-    public void Keeps_the_guarantees_in_sixty_scenarios() => RunSeeds(1, 60);
+    public void Keeps_the_guarantees_in_sixty_scenarios() => RunSeeds(1, TestDepth.Share(60));
 
     /// <summary>New seeds each time. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]

@@ -1,4 +1,6 @@
 using Dcron.Node.Configuration;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
@@ -15,6 +17,13 @@ public sealed class GeneratedPagesSpec
     public void The_metrics_reference_is_current() => AssertCurrent("metrics.md", MetricsPage.Render());
 
     [Fact]
+    public async Task The_endpoint_reference_is_current()
+    {
+        await using var host = await ApiHost.StartAsync();
+        AssertCurrent("endpoints.md", EndpointsPage.Render(host.Services.GetRequiredService<EndpointDataSource>()));
+    }
+
+    [Fact]
     public void The_settings_reference_describes_every_setting_that_a_node_accepts()
     {
         var listed = SettingsPage.Entries().Where(entry => !entry.IsSection).ToList();
@@ -25,7 +34,7 @@ public sealed class GeneratedPagesSpec
 
     private static void AssertCurrent(string name, string generated)
     {
-        var path = Path.Combine(Page.Root, "docs", "reference", name);
+        var path = Path.Combine(Repository.Root, "docs", "reference", name);
         var text = generated.ReplaceLineEndings("\n").TrimEnd() + "\n";
         if (Environment.GetEnvironmentVariable("DCRON_GOLDEN") == "write") File.WriteAllText(path, text);
 

@@ -1,0 +1,26 @@
+using Dcron.Core.Jobs;
+
+namespace Dcron.Api.Tests;
+
+public sealed class ApiServerSpec
+{
+    // Tests beside this one take servers from it, and may need a few more.
+    private const int Max = 20;
+
+    [Fact]
+    public async Task A_hundred_tests_share_a_few_servers_and_nothing_else()
+    {
+        HashSet<Uri?> addresses = [];
+        for (var i = 0; i < 100; i++)
+        {
+            await using var host = await ApiHost.StartAsync();
+            addresses.Add(host.Http.BaseAddress);
+
+            Assert.Equal(404, (await host.GetAsync("/api/jobs/backup")).Status);
+            Assert.Equal(201, (await host.PutJobAsync("backup", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""")).Status);
+            Assert.Single(host.Client.Commands.OfType<JobCommand.Put>());
+        }
+
+        Assert.InRange(addresses.Count, 1, Max);
+    }
+}

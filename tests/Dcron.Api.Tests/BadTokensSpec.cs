@@ -1,0 +1,166 @@
+using System.Text;
+using Dcron.Actors.Access;
+using Dcron.Api.Authentication;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Core.Access;
+using Dcron.Core.Identity;
+using Dcron.Core.Trust;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Dcron.Api.Tests;
+
+/// <summary>Every way in which a token can be wrong, in every header, at both APIs.</summary>
+public sealed class BadTokensSpec : IAsyncLifetime
+{
+    private static readonly string[] Paths = ["/api/jobs", "/v1/jobs"];
+
+    private readonly Token good = Token.New("api", fingerprint: null);
+    private ApiHost host = null!;
+
+    private FakeTokens Keeper => host.Client.Tokens;
+
+    public async ValueTask InitializeAsync()
+    {
+        host = await ApiHost.OverAsync(new FakeClient { Access = new AccessSettings(Required: true) });
+        var wish = new TokenRequest("ci", Role.Viewer, [], TimeSpan.FromHours(1));
+        await Keeper.SendAsync(new TokenCommand.Create(Caller.Anybody, good.Id, good.Hash, wish), default);
+    }
+
+    public ValueTask DisposeAsync() => host.DisposeAsync();
+
+    [Theory]
+    [InlineData("good", 200, "[]")]
+    [InlineData("empty", 401, "Send a token as 'Authorization: Bearer TOKEN'")]
+    [InlineData("password", 401, "not a Dcron token")]
+    [InlineData("cut", 401, "truncated")]
+    [InlineData("mistyped", 401, "checksum")]
+    [InlineData("foreign", 401, "belongs to another cluster")]
+    [InlineData("guessed", 401, "Unknown token")]
+    [InlineData("hash", 401, "Unknown token")]
+    [InlineData("other kind", 401, "Unknown token")]
+    [InlineData("invitation", 401, "valid only for 'dcrond join'")]
+    [InlineData("expired", 401, "'ci' expired at 2026-11-24T08:00:00Z; this node's time is 2026-11-25T07:00:00Z")]
+    [InlineData("revoked", 401, "'ci' was revoked at 2026-11-24T07:00:00Z")]
+    public async Task Says_what_is_wrong_with_a_token(string how, int status, string said)
+    {
+        if (how == "expired") Keeper.Clock.Advance(TimeSpan.FromDays(1));
+        if (how == "revoked") await Keeper.SendAsync(new TokenCommand.Revoke(Caller.Anybody, "ci"), default);
+        var text = how switch
+        {
+            "empty" => "",
+            "password" => "hunter2",
+            "cut" => good.Text[..^9],
+            "mistyped" => good.Text.Replace(good.Id, "000000000000"),
+            "foreign" => Token.New("api", null).Text,
+            "guessed" => (Token.New("api", null) with { Id = good.Id }).Text,
+            "hash" => (good with { Secret = good.Hash[..32] }).Text,
+            "other kind" => (good with { Kind = "web" }).Text,
+            "invitation" => Token.New(Token.Join, null).Text,
+            _ => good.Text,
+        };
+
+        foreach (var path in Paths)
+        {
+            foreach (var header in new[] { Bearer(text), Basic(text), ("X-Dkron-Token", text) })
+            {
+                var answer = await GetAsync(path, header);
+                Assert.Equal((status, status == 401 ? "Bearer realm=\"dcron\"" : ""), (answer.Status, answer.Headers.WwwAuthenticate.ToString()));
+                // DkronWordingSpec pins the texts of /v1.
+                if (status == 200 || path == "/api/jobs") Assert.Contains(said, answer.Text);
+                Assert.DoesNotContain(good.Secret, answer.Text);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("Basic !!!")]
+    [InlineData("Basic bm8gY29sb24=")]
+    [InlineData("Basic YWRhOmZvciB0aGUgcHJveHk=")]
+    [InlineData("Negotiate abc")]
+    public async Task Looks_past_an_authorization_that_is_not_for_it(string authorization)
+    {
+        Assert.Equal(401, (await GetAsync("/v1/jobs", ("Authorization", authorization))).Status);
+        Assert.Equal(200, (await GetAsync("/v1/jobs", ("Authorization", authorization), ("X-Dkron-Token", good.Text))).Status);
+    }
+
+    [Theory]
+    [InlineData("/API/Jobs")]
+    [InlineData("/api/jobs/")]
+    [InlineData("/%61pi/jobs")]
+    [InlineData("/v1/JOBS")]
+    public async Task Asks_however_a_path_is_spelled(string path) => Assert.Equal(401, (int)(await host.Http.GetAsync(path)).StatusCode);
+
+    [Fact]
+    public async Task Limits_failed_attempts_and_locks_nobody_out()
+    {
+        var guess = Bearer(Token.New("api", null).Text);
+        for (var i = 0; i < 10; i++) (await GetAsync("/api/jobs", guess)).AssertProblem(401, "unauthenticated");
+
+        var refused = await GetAsync("/api/jobs", guess, ("X-Forwarded-For", "192.0.2.7"));
+
+        refused.AssertProblem(429, "too-many-attempts");
+        Assert.Equal((TimeSpan.FromMinutes(1), 10), (refused.Headers.RetryAfter?.Delta, Keeper.Refreshes));
+        Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(good.Text))).Status);
+        Keeper.Clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(401, (await GetAsync("/api/jobs", guess)).Status);
+    }
+
+    [Fact]
+    public async Task Goes_by_its_copy_for_ten_minutes_without_a_scheduler()
+    {
+        Keeper.IsAway = true;
+        Keeper.Clock.Advance(TokenCopy.GoodFor - TimeSpan.FromSeconds(1));
+        Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(good.Text))).Status);
+
+        Keeper.Clock.Advance(TimeSpan.FromSeconds(1));
+
+        (await GetAsync("/api/jobs", Bearer(good.Text))).AssertProblem(503, "scheduler-unavailable");
+    }
+
+    [Fact]
+    public async Task Ends_an_open_page_when_its_token_expires()
+    {
+        using var access = new CallerContext(host.Client.Access, Keeper.Copy, Keeper.Clock);
+        access.Enter(Keeper.Copy.Book.Find(good.Id)!.Caller, "127.0.0.1", "ui");
+        Keeper.Clock.Advance(TimeSpan.FromMinutes(59));
+        await Keeper.RefreshAsync(default);
+        Assert.False(access.Ended.IsCancellationRequested);
+
+        Keeper.Clock.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.True(access.Ended.IsCancellationRequested);
+        Assert.True(Assert.Throws<RefusalException>(() => access.Demand(Right.See)).SignedOut);
+    }
+
+    [Fact]
+    public async Task Tells_details_of_its_health_only_to_a_caller()
+    {
+        Assert.DoesNotContain("is the active scheduler", (await GetAsync("/health/ready")).Text);
+        Assert.Contains("is the active scheduler", (await GetAsync("/health/ready", Bearer(good.Text))).Text);
+    }
+
+    [Fact]
+    public async Task Refuses_a_route_that_names_no_right()
+    {
+        await using var scope = host.Services.CreateAsyncScope();
+        var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Request = { Headers = { Authorization = $"Bearer {good.Text}" } } };
+        http.SetEndpoint(new RouteEndpoint(_ => Task.CompletedTask, RoutePatternFactory.Parse("/new"), 0, null, null));
+
+        var refused = await Assert.ThrowsAsync<RefusalException>(() => RouteGuard.AdmitAsync(http, _ => Task.CompletedTask));
+
+        Assert.Contains("declares no permission", refused.Message);
+    }
+
+    private static (string, string) Bearer(string token) => ("Authorization", $"Bearer {token}");
+
+    private static (string, string) Basic(string token) => ("Authorization", "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada:{token}")));
+
+    private Task<Answer> GetAsync(string path, params (string Name, string Value)[] headers) => host.SendAsync(HttpMethod.Get, path, content: null, request =>
+    {
+        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+    });
+}

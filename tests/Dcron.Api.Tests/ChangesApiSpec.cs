@@ -1,0 +1,123 @@
+using System.Text.Json;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests;
+
+/// <summary>JSON is written with single quotes here.</summary>
+public sealed class ChangesApiSpec : ApiSpec
+{
+    private const string Other = "{'schedule': '@daily', 'work': {'kind': 'noop'}}";
+    private const string Edit = "{'action': 'edit', 'q': 'backup', 'set': {'minute': 5}}";
+    private const string Delete = "{'action': 'delete', 'all': true}";
+
+    [Theory]
+    [InlineData(Edit, "moved", "PUT jobs/j", Other)]
+    [InlineData(Edit, "moved", "DELETE jobs/j", null)]
+    [InlineData(Delete, "dropped", "PUT jobs/j", Other)]
+    [InlineData("{'action': 'pause', 'jobs': ['j']}", "dropped", "POST jobs/j/pause", "{'by': 'another'}")]
+    [InlineData("{'action': 'drain', 'node': 'a'}", "loses-node", "POST nodes/a/drain", "{'reason': 'theirs'}")]
+    [InlineData("{'action': 'calendar', 'calendar': {'name': 'c', 'dates': ['2026-11-25']}}", "dropped", "PUT calendars/c", "{'dates': ['2031-01-01']}")]
+    public async Task Foresees_makes_and_undoes_but_never_what_another_has_changed_since(string change, string kind, string theirs, string? body)
+    {
+        await SendAsync("PUT calendars/c", "{'dates': ['2030-01-01']}");
+        await SendAsync("PUT jobs/j", Backup.Insert(1, "'calendars': ['c'], "));
+        var before = Everything();
+
+        Assert.Equal(kind, (await SendAsync("POST changes?dryRun=true", change)).GetProperty("impacts")[0].GetProperty("kind").GetString());
+        Assert.Equal(before, Everything());
+        var made = await SendAsync("POST changes", change);
+        Assert.Equal("done", made.GetProperty("state").GetString());
+        Assert.NotEqual(before, Everything());
+        Assert.Equal("undone", await StateAsync("changes/latest/undo"));
+        Assert.Equal("undone", await StateAsync($"changes/{made.GetProperty("id")}/undo"));
+        Assert.Equal(before, Everything());
+
+        var id = (await SendAsync("POST changes", change)).GetProperty("id");
+        await SendAsync(theirs, body);
+        var changed = Everything();
+        Assert.Equal("not undone", await StateAsync($"changes/{id}/undo"));
+        Assert.Equal(changed, Everything());
+    }
+
+    [Fact]
+    public async Task Leaves_an_edit_that_comes_between_its_look_and_its_command()
+    {
+        await Host.PutJobAsync("j", Backup);
+        await SendAsync("POST changes", Edit);
+        Client.Overtake = _ => Client.Keep(Client.Projection.Current.Jobs[0] with { Revision = 9 });
+
+        Assert.Equal("not undone", await StateAsync("changes/latest/undo"));
+    }
+
+    [Fact]
+    public async Task Undoes_a_deletion_whose_answer_was_lost_and_which_the_trash_has_not_kept()
+    {
+        await Host.PutJobAsync("j", Backup);
+        await SendAsync("POST jobs/j/pause", "{'reason': 'dangerous'}");
+        var before = Everything();
+        Client.LosesAnAnswer = true;
+
+        Assert.Equal("not done", await StateAsync("changes", Delete));
+        Assert.True(Client.Deleted.Remove(JobId.Of("j")));
+        Assert.Equal("undone", await StateAsync("changes/latest/undo"));
+        Assert.Equal(before, Everything());
+    }
+
+    [Fact]
+    public async Task Does_nothing_when_the_search_finds_other_jobs_than_the_dry_run()
+    {
+        await Host.PutJobAsync("j", Backup);
+        var seen = (await SendAsync("POST changes?dryRun=true", Delete)).GetProperty("fingerprint").GetString();
+        await Host.PutJobAsync("k", Backup);
+
+        (await AskAsync("POST changes", Delete.Insert(1, $"'fingerprint': '{seen}', "))).AssertProblem(409, "refused");
+        Assert.Equal("Undo: Create k", (await SendAsync("POST changes/latest/undo?dryRun=true", null)).GetProperty("title").GetString());
+        Assert.Empty(Client.Deleted);
+    }
+
+    [Fact]
+    public async Task Takes_no_slip_for_all_jobs()
+    {
+        foreach (var (field, members) in new[] { ("jobs", "'all': false"), ("q", "'q': ' '"), ("label", "'label': 'team'"), ("set", "'all': true, 'set': {}") })
+            (await AskAsync("POST changes", $"{{'action': 'delete', {members}}}")).AssertField(field);
+    }
+
+    [Fact]
+    public async Task The_command_line_shows_asks_makes_and_tells_what_it_could_not_undo()
+    {
+        foreach (var name in new[] { "j", "k" }) await Host.PutJobAsync(name, Backup);
+        const string edit = "edit --search backup --set-minute 5 --set-label team=x --set-owner ops@example.org";
+
+        Assert.Contains("2 runs of 2 jobs move to another time (j, k)", (await RunAsync(edit + " --dry-run")).Out);
+        Assert.Contains("after  |▄▄ ", (await RunAsync("spread --all --hour 2026-11-25T03:00:00Z --dry-run")).Out);
+        Assert.Contains("2 jobs lose their only eligible node", (await RunAsync("drain a --dry-run")).Out);
+        Assert.Contains("1 run of 1 job is skipped", (await RunAsync("pause j --dry-run")).Out);
+        foreach (var wrong in new[] { edit, "delete --yes", "edit j --yes", "undo .." }) Assert.Equal(2, (await RunAsync(wrong)).ExitCode);
+        Assert.Equal("done: Edit minute, labels, owner of 2 jobs\n", (await RunAsync(edit + " --yes")).Out);
+        var id = (await RunAsync("list -o name")).Out.Split('\n')[0];
+        await SendAsync("PUT jobs/k", Other);
+        var undo = await RunAsync($"undo {id} --yes");
+
+        Assert.Equal(1, undo.ExitCode);
+        Assert.Contains("k: a later edit of schedule is kept", undo.Error);
+        Assert.Contains("partly undone", (await RunAsync("list")).Out);
+        Assert.Equal(["0 3 * * *", "@daily"], Client.Projection.Current.Jobs.Select(job => job.Definition.Schedule.Text));
+    }
+
+    private Task<CliRun> RunAsync(string line) => CliRun.OfAsync(["change", .. line.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
+
+    private List<object?> Everything() =>
+        [.. Client.Projection.Current.Jobs.Select(job => (job.Definition, job.Pause)), .. Client.Calendars.Values, Client.Nodes[0].Drain];
+
+    private async Task<string?> StateAsync(string path, string? body = null) => (await SendAsync("POST " + path, body)).GetProperty("state").GetString();
+
+    private async Task<JsonElement> SendAsync(string request, string? body)
+    {
+        var answer = await AskAsync(request, body);
+        Assert.True(answer.Status < 300, answer.Text);
+        return answer.Json;
+    }
+
+    private Task<Answer> AskAsync(string request, string? body) =>
+        Host.SendAsync(HttpMethod.Parse(request.Split(' ')[0]), "/api/" + request.Split(' ')[1], body?.Replace('\'', '"'));
+}

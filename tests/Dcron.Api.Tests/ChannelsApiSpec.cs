@@ -1,0 +1,203 @@
+using Dcron.Application.Alerts;
+using Dcron.Core.Channels;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Dcron.Api.Tests;
+
+/// <summary>Nothing is sent here. Every credential contains "hush", which no response may.</summary>
+public sealed class ChannelsApiSpec : ApiSpec
+{
+    private const string Url = "https://a.example.org/hush";
+    private const string Mail = """
+        {"type": "email", "to": ["a@example.org"], "smtp": {"host": "a.example.org", "from": "d@example.org", "user": "hush-u", "password": "hush-p"}}
+        """;
+
+    private FakeChannels Channels => Host.Services.GetRequiredService<FakeChannels>();
+
+    private AlertSettings Effective => Channels.Directory.Effective;
+
+    [Fact]
+    public async Task A_managed_channel_means_what_the_same_channel_in_a_file_means()
+    {
+        const string Defaults = "dcron.alerts { per-hour = 7, repeat = 2h, timezone = Asia/Tokyo }\n";
+        Channels.Reload(Defaults);
+        await PutAsync("a", $$$"""
+            {"type": "http", "url": "{{{Url}}}", "headers": ["Content-Type: hush"], "secret": "hush", "method": "PUT", "body": "hush\n{{ .Title }}",
+             "jobs": ["pay*", "b"], "labels": ["a=b"], "exceptLabels": ["c=d"], "owners": ["ada"], "kinds": ["failed"], "quietHours": "22:00-07:00",
+             "group": false, "maxSize": "2kB"}
+            """);
+        using var loading = new Loading().Config("single.conf").WithFile("a.conf", Defaults + $$$"""
+            dcron.alerts.channels.a { type = http, url = "{{{Url}}}", headers = ["Content-Type: hush"], secret = hush, method = PUT
+              max-size = 2kB, jobs = ["pay*", b], labels = ["a=b"], except-labels = ["c=d"], owners = [ada], kinds = [failed], quiet-hours = "22:00-07:00"
+              group = off, body = "hush\n{{ .Title }}" }
+            """);
+
+        Assert.Equal(Meaning(loading.Load().Alerts), Meaning(Effective));
+        Assert.Equal((7, TimeSpan.FromHours(2)), (Effective.Policy.Find("a")!.PerHour, Effective.Policy.Find("a")!.Repeat));
+
+        static string Meaning(AlertSettings all) => (all.Policy.Find("a")!, all.Targets["a"]) is var (route, to)
+            ? $"{route.Describe()} {route.Groups} {route.PerHour} {route.Repeat} {all.Zones["a"].Id} {to.Url} {to.Method} {to.Secret} {to.MaxSize} "
+                + $"{to.Headers.Single()} {to.Body!.Fill(name => name)}"
+            : "";
+    }
+
+    [Theory]
+    [InlineData("""{"url": "hush"}""", "type")]
+    [InlineData("""{"type": "pigeon", "url": "hush"}""", "type")]
+    [InlineData("""{"type": "slack", "url": "example.org/hush", "to": ["a@example.org"], "repeat": "5s"}""", "repeat to url")]
+    [InlineData("""{"type": "slack", "url": ["hush"], "lables": [], "group": "hush", "secret": "hush\n"}""", "group lables secret url")]
+    [InlineData("""{"type": "http", "url": "https://example.org/hush", "headers": ["hush"], "body": "{{ .Titel hush", "perHour": 0}""", "body headers perHour")]
+    [InlineData("""{"type": "http", "url": "https://example.org/hush", "headers": ["host : hush"]}""", "headers")]
+    [InlineData("""{"type": "teams", "url": "https://example.org", "kinds": ["faild"], "quietHours": "22-7", "maxSize": "1"}""", "kinds maxSize quietHours")]
+    [InlineData("""{"type": "email", "to": ["ops"]}""", "smtp.from smtp.host to")]
+    [InlineData("""{"type": "email", "to": ["owner"], "smtp": {"host": "a b", "from": "a@example.org", "password": "hush"}}""", "smtp.host smtp.user")]
+    [InlineData("""{"type": "email", "to": ["owner"], "smtp": {"caFile": "ca.pem"}}""", "smtp.caFile")]
+    [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1,b=2"], "exceptLabels": ["a=1,b=2"]}""", "exceptLabels labels")]
+    [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1", "a=2"], "exceptLabels": ["a=1", "a=2", "b=1,2"]}""", "labels")]
+    [InlineData("""{"type": "http", "url": "https://example.org", "body": "{\"hush\": {{ .Title }} }"}""", "body")]
+    public async Task Names_every_invalid_field_and_no_credential(string document, string fields) =>
+        Assert.Equal(fields, FieldsOf(await PutAsync("a", document)));
+
+    [Theory]
+    [InlineData("Action", "", false)]
+    [InlineData("Action", ", \"group\": true", true)]
+    [InlineData("Text", "", true)]
+    public async Task A_template_that_resolves_incidents_is_not_grouped_unless_asked(string value, string more, bool groups)
+    {
+        await PutAsync("a", $$$"""{"type": "http", "url": "{{{Url}}}", "body": "\"{{ .{{{value}}} }}\""{{{more}}} }""");
+
+        Assert.Equal(groups, Effective.Policy.Find("a")!.Groups);
+    }
+
+    [Fact]
+    public async Task Keeps_an_omitted_credential_and_removes_an_empty_one()
+    {
+        Assert.Equal(201, (await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}", "secret": "hush", "headers": ["X-A: hush"]}""")).Status);
+
+        var updated = await PutAsync("a", """{"type": "webhook", "labels": ["a=b"], "headers": []}""");
+
+        Assert.Equal("""["secret","url"]""", updated.Json.GetProperty("channel").GetProperty("credentials").GetRawText());
+        Assert.Equal((Url, "hush", 0), (Effective.Targets["a"].Url.ToString(), Effective.Targets["a"].Secret, Effective.Targets["a"].Headers.Length));
+        var repeated = await PutAsync("a", $$"""{"type": "webhook", "labels": ["a=b"], "url": "{{Url}}"}""");
+        Assert.Equal("none", repeated.Json.GetProperty("change").GetString());
+    }
+
+    [Fact]
+    public async Task Sends_no_stored_credential_to_another_destination()
+    {
+        await PutAsync("a", $$"""{"type": "http", "url": "{{Url}}", "secret": "hush", "headers": ["X-A: hush"], "body": "\"hush\""}""");
+        await PutAsync("m", Mail);
+
+        Assert.Equal("body headers secret", FieldsOf(await PutAsync("a", """{"type": "http", "url": "https://b.example.org/"}""")));
+        Assert.Equal("smtp.password smtp.user", FieldsOf(await PutAsync("m", """
+            {"type": "email", "to": ["a@example.org"], "smtp": {"host": "b.example.org", "from": "d@example.org"}}
+            """)));
+        Assert.Equal(("a.example.org", "a.example.org"), (Effective.Targets["a"].Url.Host, Effective.MailServers["m"].Host));
+    }
+
+    [Fact]
+    public async Task An_email_channel_uses_the_default_server_or_its_own_but_never_a_mix()
+    {
+        Channels.Reload("""dcron.alerts.smtp { host = file.example.org, from = "f@example.org", user = f, password = hush-f, helo-name = cron.example.org }""");
+
+        await PutAsync("a", """{"type": "email", "to": ["owner"]}""");
+        await PutAsync("b", """{"type": "email", "to": ["owner"], "smtp": {"host": "b.example.org", "from": "b@example.org"}}""");
+
+        var (shared, own) = (Effective.MailServers["a"], Effective.MailServers["b"]);
+        Assert.Equal(("file.example.org", "hush-f"), (shared.Host, shared.Password));
+        Assert.Equal(("b.example.org", "", "", "cron.example.org"), (own.Host, own.User, own.Password, own.HeloName));
+        Channels.Reload("");
+        Assert.Equal(("broken", "ok"), (await StatusAsync("a"), await StatusAsync("b")));
+    }
+
+    [Fact]
+    public async Task The_URL_allow_list_applies_when_a_channel_is_saved_and_after_a_reload()
+    {
+        await PutAsync("m", Mail);
+
+        Channels.Reload("""dcron.executor.allow.urls = ["https://a.example.org/*", "smtp://a.example.org:587"]""");
+
+        Assert.Equal("url", FieldsOf(await PutAsync("a", """{"type": "slack", "url": "https://b.example.org/hush"}""")));
+        Assert.Equal("smtp.host", FieldsOf(await PutAsync("b", Mail.Replace("\"a.example.org", "\"b.example.org"))));
+        Assert.Equal(201, (await PutAsync("a", $$"""{"type": "slack", "url": "{{Url}}"}""")).Status);
+        Assert.Equal(("broken", "ok"), (await StatusAsync("ops"), await StatusAsync("m")));
+    }
+
+    [Fact]
+    public async Task A_channel_in_a_file_is_read_only_and_overrides_a_managed_one()
+    {
+        Assert.Contains("configuration file", (await PutAsync("webhook", Mail)).AssertProblem(409, "cluster-refused"));
+        (await Host.SendAsync(HttpMethod.Delete, "/api/channels/webhook")).AssertProblem(409, "cluster-refused");
+        (await Host.SendAsync(HttpMethod.Delete, "/api/channels/none")).AssertProblem(404, "channel-not-found");
+
+        Channels.Reload("""dcron.alerts.channels.ops { type = teams, url = "https://file.example.org" }""");
+
+        Assert.Equal(("overridden", "teams"), (await StatusAsync("ops"), Assert.Single(Effective.Policy.Channels).Type));
+        Assert.Equal(200, (await Host.SendAsync(HttpMethod.Delete, "/api/channels/ops")).Status);
+    }
+
+    [Fact]
+    public async Task A_channel_without_its_key_stays_routed_until_all_its_credentials_are_entered_again()
+    {
+        var foreign = new ManagedChannel("a", ChannelField.NoValues.Add("type", "webhook").Add("jobs", "pay"));
+        Channels.Apply(new ChannelCommand.Restore([ChannelKey.Create().Seal(foreign, ChannelField.NoValues.Add("url", Url).Add("secret", "hush"))]));
+
+        Assert.Equal("broken", await StatusAsync("a"));
+        Assert.Equal("pay", Assert.Single(Effective.Policy.Find("a")!.Jobs));
+        Assert.Equal("secret", FieldsOf(await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}"}""")));
+        await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}", "secret": ""}""");
+        Assert.Equal("ok", await StatusAsync("a"));
+    }
+
+    [Fact]
+    public async Task The_CLI_changes_only_what_it_is_given()
+    {
+        Assert.Equal("created a\n", (await DcronAsync("set a type=http jobs=x jobs=y method=PUT per-hour=5 group=off --from-file url=-", Url + "\n")).Out);
+        Assert.Equal("updated a\n", (await DcronAsync("set a type=slack labels=team=web per-hour=")).Out);
+        Assert.Equal("unchanged a\n", (await DcronAsync("set a jobs=x jobs=y")).Out);
+
+        Assert.Matches("(?s)Settings +group=off\\s+jobs=x\\s+jobs=y\\s+labels=team=web\nCredentials +url", (await DcronAsync("show a")).Out);
+        Assert.Equal(Url, Effective.Targets["a"].Url.ToString());
+        Assert.Matches("(?s)a +slack +managed +ok.*webhook +webhook +file +ok", (await DcronAsync("list")).Out);
+        Assert.Equal((0, 1), ((await DcronAsync("test webhook")).ExitCode, (await DcronAsync("test broken")).ExitCode));
+        Assert.Equal("deleted a\n", (await DcronAsync("delete a")).Out);
+    }
+
+    [Theory]
+    [InlineData("set a https://example.org/hush", "KEY=VALUE")]
+    [InlineData("set a https://example.org/hush?a=b", "Unknown key.")]
+    [InlineData("set url=https://example.org/hush", "channel's name")]
+    [InlineData("set a url=hush url=hush", "twice")]
+    [InlineData("set opz repeat=1h", "There is no managed channel 'opz'")]
+    [InlineData("set ops kinds=failed,overdue", "Repeat kinds= for each value")]
+    [InlineData("set ops jobs=mistyped", "Nothing matches job 'mistyped'")]
+    [InlineData("set a --ask url", "--from-file url=FILE")]
+    public async Task The_CLI_points_out_a_mistake_without_quoting_a_credential(string line, string says) =>
+        Assert.Contains(says, (await DcronAsync(line)).Error);
+
+    private static string FieldsOf(Answer answer)
+    {
+        answer.AssertProblem(400, "invalid-document");
+        return string.Join(' ', answer.Json.GetProperty("errors").EnumerateObject().Select(error => error.Name).Order());
+    }
+
+    private async Task<Answer> PutAsync(string name, string document)
+    {
+        var answer = await Host.SendAsync(HttpMethod.Put, $"/api/channels/{name}", document);
+        Assert.DoesNotContain("hush", answer.Text);
+        return answer;
+    }
+
+    private async Task<string?> StatusAsync(string name)
+    {
+        Assert.DoesNotContain("hush", (await Host.GetAsync("/api/channels")).Text);
+        return (await Host.GetAsync($"/api/channels/{name}")).Json.GetProperty("status").GetString();
+    }
+
+    private async Task<CliRun> DcronAsync(string line, string input = "")
+    {
+        var run = await CliRun.OfAsync(["channel", .. line.Split(' ')], input, Host.Http.BaseAddress!.ToString());
+        Assert.DoesNotContain("hush", run.Out + run.Error);
+        return run;
+    }
+}

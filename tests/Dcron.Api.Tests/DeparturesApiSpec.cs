@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests;
+
+public sealed class DeparturesApiSpec : ApiSpec
+{
+    [Fact]
+    public async Task Lets_a_node_leave()
+    {
+        Client.Nodes = [.. Client.Nodes, Node("c", "up")];
+
+        var answer = await PostAsync("leave", """{"node": "c", "reason": "too old", "by": "ada"}""");
+
+        Assert.Equal((202, """{"nodes":["c"]}"""), (answer.Status, answer.Text));
+        Assert.Equal(["c leaves: too old (ada)"], Client.Departures);
+        Client.Deaf.Add("c");
+        Assert.Contains("/api/cluster/down", (await PostAsync("leave", """{"node": "c"}""")).AssertProblem(409, "cluster-refused"));
+    }
+
+    [Fact]
+    public async Task Refuses_what_would_end_the_cluster_unless_it_is_forced()
+    {
+        Assert.EndsWith("add ?force=true.", (await PostAsync("leave", """{"node": "a"}""")).AssertProblem(409, "cluster-refused"));
+        (await PostAsync("down", """{"node": "a"}""")).AssertProblem(409, "cluster-refused");
+        (await PostAsync("down-unreachable")).AssertProblem(409, "cluster-refused");
+        (await PostAsync("handover")).AssertProblem(409, "cluster-refused");
+        Assert.Empty(Client.Departures);
+
+        Assert.Equal("""{"nodes":["b"]}""", (await PostAsync("down-unreachable?force=true")).Text);
+        Assert.Equal("""{"nodes":["a"]}""", (await PostAsync("leave?force=true", """{"node": "a"}""")).Text);
+        Assert.Equal(["b downed: requested by an operator", "a leaves: requested by an operator"], Client.Departures);
+    }
+
+    [Fact]
+    public async Task Lets_unreachable_nodes_count_as_dead()
+    {
+        Client.Nodes = [Node("a", "up"), Node("b", "up"), Node("c", "unreachable")];
+
+        Assert.Equal("""{"nodes":["c"]}""", (await PostAsync("down", """{"node": "c"}""")).Text);
+        Assert.Equal("""{"nodes":["c"]}""", (await PostAsync("down-unreachable")).Text);
+        Client.Nodes = [Node("a", "up")];
+        Assert.Equal("""{"nodes":[]}""", (await PostAsync("down-unreachable")).Text);
+        Assert.Equal(2, Client.Departures.Count);
+    }
+
+    [Fact]
+    public async Task Shows_an_awaited_attempt_and_downs_its_node_although_it_is_no_member()
+    {
+        await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
+        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var attempt = new AttemptView(new AttemptId(id, "gone", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        (await PostAsync("down", """{"node": "gone"}""")).AssertProblem(404, "node-not-found");
+        Client.Keep((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])] });
+
+        Assert.Contains("\"awaitedUntil\":\"2026-11-24T07:01:00Z\"", (await Host.GetAsync("/api/jobs/backup")).Text);
+        Assert.Equal("""{"nodes":["gone"]}""", (await PostAsync("down", """{"node": "gone"}""")).Text);
+        Assert.Equal(["gone downed: requested by an operator"], Client.Departures);
+    }
+
+    [Fact]
+    public async Task Names_an_awaited_node_in_the_cluster_in_a_kill_and_in_refusals()
+    {
+        await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
+        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var attempt = new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        var open = Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
+        Client.Keep((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [open] });
+        const string away = "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z";
+
+        Assert.Contains("""awaited":[{"node":"n2","until":"2026-11-24T07:01:00Z","attempts":1}]""", (await Host.GetAsync("/api/cluster")).Text);
+        Assert.Contains(away, (await Host.GetAsync("/api/nodes/n2")).AssertProblem(404, "node-not-found"));
+        Assert.Contains(away, (await Host.SendAsync(HttpMethod.Post, "/api/nodes/n2/drain")).AssertProblem(404, "node-not-found"));
+        Assert.Contains("""awaited":["n2"]""", (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{id}/kill")).Text);
+    }
+
+    [Theory]
+    [InlineData("worker-2", "it may have left or be restarting")]
+    [InlineData("wroker-1", "did you mean 'worker-1'?")]
+    public async Task Suggests_another_node_only_for_a_likely_typo(string name, string remedy)
+    {
+        Client.Nodes = [Node("worker-1", "up")];
+
+        Assert.Contains(remedy, (await Host.GetAsync($"/api/nodes/{name}")).AssertProblem(404, "node-not-found"));
+    }
+
+    [Fact]
+    public async Task Moves_the_scheduler_to_another_node()
+    {
+        Client.Nodes = [Node("a", "up"), Node("b", "up")];
+
+        var answer = await PostAsync("handover");
+
+        Assert.Equal((202, """{"from":"a","term":7}"""), (answer.Status, answer.Text));
+        Assert.Equal(["a rejoins: requested by an operator"], Client.Departures);
+    }
+
+    [Theory]
+    [InlineData("leave", "node")]
+    [InlineData("down", "node")]
+    [InlineData("handover", "node", """{"node": "b"}""")]
+    public async Task Names_the_field_that_is_missing_or_not_taken(string verb, string field, string body = "{}") => (await PostAsync(verb, body)).AssertField(field);
+
+    [Fact]
+    public async Task Says_that_there_is_no_such_node() => (await PostAsync("leave", """{"node": "z"}""")).AssertProblem(404, "node-not-found");
+
+    private Task<Answer> PostAsync(string verb, string? body = null) => Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
+
+    private static NodeView Node(string name, string status) =>
+        new(name, $"{name}:4053", [NodeRoles.Scheduler], ImmutableSortedDictionary<string, string>.Empty, status, null, null, null, null);
+}

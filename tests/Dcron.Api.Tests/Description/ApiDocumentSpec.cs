@@ -1,0 +1,94 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Core.Executions;
+using Json.Schema;
+using Microsoft.OpenApi;
+using Microsoft.OpenApi.Reader;
+
+namespace Dcron.Api.Tests.Description;
+
+public sealed class ApiDocumentSpec : ApiSpec
+{
+    private ApiContract Contract => Host.Contract;
+
+    [Fact]
+    public async Task Is_a_document_of_OpenAPI_3_1_without_a_fault()
+    {
+        var answer = await Host.GetAsync("/openapi/v1.json");
+
+        var read = OpenApiDocument.Parse(answer.Text, "json", new OpenApiReaderSettings { RuleSet = ValidationRuleSet.GetDefaultRuleSet() });
+        Assert.Equal("application/json", answer.ContentType);
+        Assert.Empty(read.Diagnostic!.Errors.Concat(read.Diagnostic.Warnings).Select(e => e.ToString()));
+        Assert.Equal(OpenApiSpecVersion.OpenApi3_1, read.Diagnostic.SpecificationVersion);
+        Assert.Equal(Contract.Operations.Count, read.Document!.Paths.Sum(path => path.Value.Operations!.Count));
+    }
+
+    [Fact]
+    public void Has_schemas_by_the_rules_of_JSON_schema()
+    {
+        foreach (var (name, schema) in Contract.Document["components"]!["schemas"]!.AsObject())
+        {
+            var result = MetaSchemas.Draft202012.Evaluate(Element(schema!), new EvaluationOptions { OutputFormat = OutputFormat.List });
+            Assert.True(result.IsValid, $"{name}: {string.Join("; ", (result.Details ?? []).SelectMany(d => d.Errors ?? []))}");
+        }
+    }
+
+    [Fact]
+    public void Uses_every_schema_and_has_every_one_that_it_uses()
+    {
+        var used = Contract.Document.ToJsonString().Split("#/components/schemas/").Skip(1).Select(rest => rest[..rest.IndexOf('"', StringComparison.Ordinal)]).Distinct().Order(StringComparer.Ordinal);
+
+        Assert.Equal(Contract.Document["components"]!["schemas"]!.AsObject().Select(s => s.Key).Order(StringComparer.Ordinal), used);
+    }
+
+    [Fact]
+    public void Lists_every_state_of_an_attempt()
+    {
+        var listed = Contract.Document["components"]!["schemas"]!["Attempt"]!["properties"]!["state"]!["enum"]!.AsArray();
+
+        Assert.Equal(Enum.GetValues<AttemptState>().Select(state => state.Word()), listed.Select(word => (string)word!));
+    }
+
+    [Fact]
+    public void Gives_every_operation_a_name_of_its_own() =>
+        Assert.Equal(Contract.Operations.Count, Contract.Operations.Select(o => o.Id).Distinct(StringComparer.OrdinalIgnoreCase).Count());
+
+    [Fact]
+    public void Has_no_example_that_its_schema_refuses()
+    {
+        foreach (var operation in Contract.Operations)
+        {
+            foreach (var (type, body) in operation.Bodies)
+                foreach (var (name, example) in body!["examples"]!.AsObject()) AssertFits(operation.SchemaOfBody(type), example!["value"]!, $"{operation} {name}");
+
+            foreach (var (status, response) in operation.Node["responses"]!.AsObject())
+                foreach (var (type, content) in response!["content"]?.AsObject() ?? [])
+                    if (content!["example"] is { } example) AssertFits(operation.SchemaOf(int.Parse(status), type), example, $"{operation} {status}");
+        }
+
+        foreach (var (name, example) in Contract.Document["components"]!["examples"]!.AsObject()) AssertFits("Problem", example!["value"]!, name);
+    }
+
+    /// <summary>Each endpoint says itself which parameters it knows, when it is given another.</summary>
+    [Fact]
+    public async Task Tells_of_the_parameters_that_are_taken_and_of_no_others()
+    {
+        const string stranger = "zzzzzzzzzzzz";
+        foreach (var operation in Contract.Operations.Where(o => o.Path.StartsWith("/api/", StringComparison.Ordinal)))
+        {
+            var answer = await Host.SendAsync(HttpMethod.Parse(operation.Method), ApiExample.PathOf(operation) + $"?{stranger}=1");
+
+            var told = operation.Parameters.Where(p => (string?)p["in"] == "query").Select(p => (string)p["name"]!).Order(StringComparer.Ordinal);
+            var message = answer.AssertField(stranger, "invalid-query");
+            var known = message.Split("valid parameters: ") is [_, var names] ? names.Split(", ") : [];
+            Assert.True(known.Order(StringComparer.Ordinal).SequenceEqual(told), $"{operation} is described with other parameters than it has: {message}");
+        }
+    }
+
+    private void AssertFits(string schema, JsonNode value, string what)
+    {
+        if (Contract.Wrong(schema, Element(value)) is { } wrong) Assert.Fail($"The example of {what} is not as its schema says: {wrong}\n{value.ToJsonString()}");
+    }
+
+    private static JsonElement Element(JsonNode node) => JsonDocument.Parse(node.ToJsonString()).RootElement;
+}

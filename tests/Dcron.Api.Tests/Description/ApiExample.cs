@@ -1,0 +1,47 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Dcron.Api.Tests.Description;
+
+/// <summary>A request made of the examples in the API's document.</summary>
+internal sealed record ApiExample(ApiOperation Operation, string Name, string Target, IReadOnlyDictionary<string, string> Headers, string? ContentType, byte[]? Body)
+{
+    /// <summary>One for each example of a body and for each parameter that may be left out, and one without any of these.</summary>
+    public static IEnumerable<ApiExample> Of(ApiOperation operation)
+    {
+        var required = operation.Parameters.Where(p => (string?)p["in"] != "path" && p["required"]?.GetValue<bool>() == true).ToList();
+        var bodies = BodiesOf(operation).ToList();
+        if (operation.Node["requestBody"]?["required"]?.GetValue<bool>() != true) yield return Make(operation, "plain", required, null);
+        foreach (var body in bodies) yield return Make(operation, $"{body.Name} as {body.Type}", required, body);
+        foreach (var parameter in operation.Parameters.Where(p => (string?)p["in"] != "path" && p["example"] is not null && !required.Contains(p)))
+            yield return Make(operation, $"with {parameter["name"]}", [.. required, parameter], bodies.Count > 0 ? bodies[0] : null);
+    }
+
+    public static string PathOf(ApiOperation operation) =>
+        operation.Parameters.Where(p => (string?)p["in"] == "path").Aggregate(operation.Path, (path, p) => path.Replace($"{{{p["name"]}}}", Uri.EscapeDataString((string)p["example"]!), StringComparison.Ordinal));
+
+    public Task<Answer> SendAsync(ApiHost host) => host.SendAsync(
+        HttpMethod.Parse(Operation.Method),
+        Target,
+        Body is null ? null : ApiHost.Json(Body, ContentType!),
+        request =>
+        {
+            foreach (var (name, value) in Headers) request.Headers.TryAddWithoutValidation(name, value);
+        });
+
+    public override string ToString() => $"{Operation}, {Name}";
+
+    private static ApiExample Make(ApiOperation operation, string name, List<JsonObject> parameters, (string Name, string Type, byte[] Bytes)? body)
+    {
+        var query = parameters.Where(p => (string?)p["in"] == "query").SelectMany(p => (p["example"] as JsonArray ?? new JsonArray(p["example"]!.DeepClone())).Select(value => $"{p["name"]}={Uri.EscapeDataString(value!.ToString())}")).ToList();
+        var headers = parameters.Where(p => (string?)p["in"] == "header").ToDictionary(p => (string)p["name"]!, p => p["example"]!.ToString());
+        return new ApiExample(operation, name, PathOf(operation) + (query.Count == 0 ? "" : "?" + string.Join('&', query)), headers, body?.Type, body?.Bytes);
+    }
+
+    private static IEnumerable<(string Name, string Type, byte[] Bytes)> BodiesOf(ApiOperation operation)
+    {
+        foreach (var (type, body) in operation.Bodies)
+            foreach (var (name, example) in body!["examples"]!.AsObject())
+                yield return (name, type, Encoding.UTF8.GetBytes(example!["value"] is JsonValue text ? text.GetValue<string>() : example["value"]!.ToJsonString()));
+    }
+}

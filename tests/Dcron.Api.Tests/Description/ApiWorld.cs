@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Api.Tests.Description;
+
+/// <summary>What the examples in the API's document speak of.</summary>
+internal static class ApiWorld
+{
+    private static readonly ExecutionId Execution = ExecutionId.Parse("backup.20261124T070000Z");
+
+    /// <summary>Puts all of it there, as if nothing had ever been changed.</summary>
+    public static void Fill(FakeClient client)
+    {
+        client.Clear();
+        client.Tokens.KeepOnly("dashboard");
+        var backup = JobId.Of("backup");
+        var definition = new JobDefinition { Name = backup, Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", backup), Work = new ShellWork { Command = "backup.sh" } };
+        var due = FakeClient.Now.AddDays(-1);
+        client.Keep(new JobView(definition, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [FakeClient.Now.AddDays(1)], [], [new LastOutcome(Execution, Outcome.Succeeded, "", FakeClient.Now)])
+        {
+            Backfill = new Backfill("b1", due, FakeClient.Now, 1, FakeClient.Now, 1, [due]),
+        });
+        client.Plan = new BackfillPlan(1, [due], Executed: 1, Unknown: 0, Pending: 0);
+        client.Executions[Execution] = new ExecutionView(Execution, Trigger.Schedule, 1,
+            [new AttemptView(new AttemptId(Execution, "a", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now, null) { Output = "hello" }]);
+        client.Entries = [new AccountingEntry(due, "Succeeded", "", "a", Execution)];
+        client.Calendars[CalendarId.Of("holidays")] = new CalendarDefinition { Name = CalendarId.Of("holidays"), Weekly = [DayOfWeek.Sunday] };
+        client.Nodes = [Node("a", "up"), Node("b", "up"), Node("c", "unreachable")];
+        foreach (var node in client.Nodes) client.Attempts[node.Name] = new NodeAttempts([], 0, 0, 0);
+        client.Pauses.Add(new PauseRule(null, "the racks move", "ada", FakeClient.Now, null));
+    }
+
+    private static NodeView Node(string name, string status) =>
+        new(name, $"{name}:4053", [NodeRoles.Scheduler, NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, status, 0, 0, 0, null);
+}

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using CsCheck;
+using Dcron.Api.Http;
+using Dcron.Api.Native;
+using Dcron.Core.Calendars;
+using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests.Description;
+
+/// <summary>Holds the schemas of what users write against the code that reads it.</summary>
+public sealed class DocumentSchemaSpec : ApiSpec
+{
+    private const string Stranger = "zzzzzzzzzzzz";
+
+    // What a schema cannot say: what a text means, how long a duration is, and what two fields say together.
+    private static readonly string[] BeyondSchemas =
+    [
+        "name", "schedule", "timezone", "expiresAt", "jitter", "timeout", "killGrace", "calendars", "after.jobs", "target.wait", "misfire.window", "retry.delay", "retry.maxDelay",
+        "history.maxAge", "copyOutput", "work.arguments", "work.url", "work.expectedBody", "work.memoryLimit", "work.outputEncoding", "work.tls", "work.tls.caFile", "dates", "windows", "appliesTo", "from",
+        "inputs", "work.body", "work.user", "work.password", "work.token", "work.mechanism", "work.topic", "work.durable", "work.autoDelete", "work.exclusive",
+        "work.credentials", "work.nkeySeed", "work.tlsHandshakeFirst", "work.routingKey", "cooldown", "runbook", "alerts.keepFiringFor",
+        "expect.doneBy", "expect.timezone", "expect.startsWithin", "expect.runsAtMost", "expect.runsAtLeast",
+        "work.successExitCodes", "work.noRetryExitCodes", "pauseAfterFailures",
+    ];
+
+    private SchemaValues Schemas => new(Host.Contract.Document);
+
+    public static TheoryData<string, string> Documents => new()
+    {
+        { "putJob", "JobDocument" }, { "putCalendar", "CalendarDocument" }, { "runJob", "RunRequest" }, { "previewJob", "PreviewRequest" }, { "backfillJob", "BackfillRequest" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Documents))]
+    public void Knows_the_same_fields_as_the_reader(string operation, string schema)
+    {
+        foreach (var (_, found, plain, whole) in Schemas.Objects(SchemaOf(schema)))
+        {
+            plain[Stranger] = 1;
+
+            var known = Read(operation, whole(plain)).Problems.Single(p => p.Field.EndsWith(Stranger, StringComparison.Ordinal)).Message.Split("valid fields: ")[1].Split(", ");
+            Assert.Equal(known.Order(StringComparer.Ordinal), found["properties"]!.AsObject().Select(p => p.Key).Order(StringComparer.Ordinal));
+        }
+    }
+
+    [Fact]
+    public void Has_the_fields_of_a_job_in_the_order_in_which_they_are_written() =>
+        Assert.Equal(JobDocument.Members, SchemaOf("JobDocument")["properties"]!.AsObject().Select(p => p.Key));
+
+    [Theory]
+    [MemberData(nameof(Documents))]
+    public void Tells_the_defaults_that_the_reader_has(string operation, string schema)
+    {
+        foreach (var (path, found, plain, whole) in Schemas.Objects(SchemaOf(schema)))
+        {
+            foreach (var (name, property) in found["properties"]!.AsObject().Where(p => p.Value!["default"] is not null))
+            {
+                var without = Read(operation, whole(plain.DeepClone().AsObject()));
+                var said = plain.DeepClone().AsObject();
+                said[name] = property!["default"]!.DeepClone();
+                var with = Read(operation, whole(said));
+
+                Assert.Empty(with.Problems);
+                Assert.True(with.Document == without.Document, $"{schema}: '{name}' at '{path}' is not {said[name]!.ToJsonString()} where it is left out: {without.Document}");
+            }
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Documents))]
+    public void Accepts_and_refuses_what_the_reader_does(string operation, string schema)
+    {
+        var body = Host.Contract.Operations.Single(o => o.Id == operation).SchemaOfBody(JsonAnswer.ContentType);
+        Schemas.Any(SchemaOf(schema)).Seeded().Sample(
+            text =>
+            {
+                var value = JsonDocument.Parse(text).RootElement;
+                var problems = Read(operation, value).Problems;
+                if (Host.Contract.Wrong(body, value) is { } wrong) Assert.True(problems.Count > 0, $"The reader takes what the schema refuses: {wrong}\n{text}");
+                else Assert.True(problems.All(p => BeyondSchemas.Contains(p.Field.Split('[')[0])), $"The schema takes what the reader refuses: {string.Join("; ", problems)}\n{text}");
+            },
+            iter: 2000,
+            threads: 1);
+    }
+
+    private JsonObject SchemaOf(string name) => Host.Contract.Document["components"]!["schemas"]![name]!.AsObject();
+
+    private static (string? Document, IReadOnlyList<Problem> Problems) Read(string operation, JsonObject document) => Read(operation, JsonDocument.Parse(document.ToJsonString()).RootElement);
+
+    private static (string? Document, IReadOnlyList<Problem> Problems) Read(string operation, JsonElement document)
+    {
+        switch (operation)
+        {
+            case "putJob":
+                return JobDocument.TryRead(document, JobId.Of("backup"), out var job, out var inJob) ? (JobDocument.ToJson(job), inJob) : (null, inJob);
+            case "previewJob":
+                return PreviewApi.TryRead(document, out var would, out var inPreview) ? (JobDocument.ToJson(would), inPreview) : (null, inPreview);
+            case "putCalendar":
+                return CalendarDocument.TryRead(document, CalendarId.Of("holidays"), out var calendar, out var inCalendar) ? (CalendarDocument.ToJson(calendar), inCalendar) : (null, inCalendar);
+            case "runJob":
+                var run = RunDocument.Read(document, out var inRun);
+                return ($"{run.Force} {run.Overrides.Environment.Count} {run.Overrides.Arguments.Length}", inRun);
+            default:
+                var asked = BackfillRequest.Read(document);
+                return ($"{asked.From} {asked.To} {asked.MaxParallel} {asked.DryRun}", asked.Problems);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Dcron.Application.Dkron;
+using Dcron.Application.Migration;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests.Dkron;
+
+public sealed class DkronImporterSpec
+{
+    private readonly FakeClient here = new();
+    private readonly DkronImporter move;
+
+    public DkronImporterSpec() => move = new DkronImporter(new DkronJobs(here.Guarded(), here.Projection, here.Tokens.Clock), here.Anybody());
+
+    [Fact]
+    public async Task Copies_paused_what_a_running_dkron_has_parents_first()
+    {
+        await using var there = await ApiHost.StartAsync();
+        await there.SendAsync(HttpMethod.Post, "/v1/jobs", """{"name":"z-parent","schedule":"@every 1h","executor":"shell","executor_config":{"command":"date"}}""");
+        await there.SendAsync(HttpMethod.Post, "/v1/jobs", """{"name":"a-child","parent_job":"z-parent","executor":"shell","executor_config":{"command":"date"}}""");
+
+        var found = await move.LookAsync(there.Http.BaseAddress!.ToString(), CancellationToken.None);
+        Assert.Equal(["z-parent", "a-child"], found.Select(j => j.Job.Name));
+        Assert.All(found, job => Assert.Null(job.Refusal));
+        Assert.NotEmpty(found[0].Notes);
+        Assert.Null(await here.FindJobAsync(JobId.Of("z-parent"), CancellationToken.None));
+
+        var run = move.CopyAll([.. found.Select(job => job.Job)], disabled: true);
+        await run.Ended;
+        Assert.Equal(2, run.Done);
+        Assert.NotNull((await here.FindJobAsync(JobId.Of("a-child"), CancellationToken.None))!.Pause);
+    }
+
+    [Fact]
+    public async Task Says_where_there_is_no_dkron()
+    {
+        await using var there = await ApiHost.StartAsync();
+
+        Assert.StartsWith("Enter a valid server URL", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("old:8080", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.Contains("returned status 404", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync(there.Http.BaseAddress + "nothing", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("Cannot read jobs from", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("http://127.0.0.1:1", CancellationToken.None))).Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,43 @@
+using System.Text.Json;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Api.Tests.Dkron;
+
+public sealed class DkronProcessorsSpec : DkronSpec
+{
+    [Theory]
+    [InlineData("""{"log":{"forward":"true"}}""", "Log  True")]
+    [InlineData("""{"log":{"type":"log"},"syslog":{"forward":"T"}}""", "Log  False,Syslog  True")]
+    [InlineData("""{"files":{"forward":"true","log_dir":"/srv/logs"}}""", "File /srv/logs True")]
+    [InlineData("""{"files":null}""", "File /var/log/dkron False")]
+    [InlineData("""{"files":{"log_dir":"relative"},"slack":{"team":"x"}}""", "")]
+    public async Task Run_as_copies_of_the_output_and_read_back_as_they_were_sent(string processors, string copies)
+    {
+        var saved = await CreateAsync(Minimal.Replace("{\"name\"", $"{{\"processors\":{processors},\"name\"", StringComparison.Ordinal));
+
+        Assert.Equal(copies, string.Join(',', Stored("backup").CopyOutput.Select(c => $"{c.To} {c.Folder} {c.InHistory}")));
+        Assert.Equal(processors.Replace("null", "{}", StringComparison.Ordinal), saved.GetProperty("processors").GetRawText());
+    }
+
+    [Fact]
+    public async Task Show_copies_of_a_native_client_and_leave_them_as_they_are()
+    {
+        KeepNative("native", job => job with { CopyOutput = [new OutputCopy(OutputPlace.File, "/a"), new OutputCopy(OutputPlace.File, "/b", InHistory: false), new OutputCopy(OutputPlace.Syslog)] });
+        var shown = (await GetAsync("/v1/jobs/native")).Json;
+        await CreateAsync(shown.GetRawText().Replace("\"owner\":\"\"", "\"owner\":\"Ada\"", StringComparison.Ordinal));
+
+        Assert.Equal("""{"files":{"forward":"true","log_dir":"/a"},"syslog":{"forward":"true"}}""", shown.GetProperty("processors").GetRawText());
+        Assert.Equal(3, Stored("native").CopyOutput.Length);
+    }
+
+    [Fact]
+    public async Task Follow_what_a_native_client_changes_and_keep_those_that_Dcron_does_not_have()
+    {
+        await CreateAsync(Minimal.Replace("{\"name\"", "{\"processors\":{\"log\":{\"forward\":\"true\"},\"slack\":{\"team\":\"x\"}},\"name\"", StringComparison.Ordinal));
+        var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
+        Client.Keep(view with { Definition = view.Definition with { CopyOutput = [new OutputCopy(OutputPlace.Syslog)] } });
+
+        Assert.True(JsonElement.DeepEquals(JsonElement.Parse("""{"slack":{"team":"x"},"syslog":{"forward":"true"}}"""), (await GetAsync("/v1/jobs/backup")).Json.GetProperty("processors")));
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests;
+
+public sealed class FollowsApiSpec : ApiSpec
+{
+    private const string After = """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";
+
+    [Fact]
+    public async Task Warns_of_parents_that_are_not_there_yet()
+    {
+        await Host.PutJobAsync("backup", Backup);
+
+        var put = await Host.PutJobAsync("report", After);
+        var shown = await Host.GetAsync("/api/jobs/report");
+
+        Assert.Equal(201, put.Status);
+        foreach (var answer in new[] { put, shown })
+            Assert.Equal(["after: job 'other' does not exist yet"], answer.Json.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!));
+        Assert.Equal("""{"jobs":["backup","other"],"on":"done"}""", shown.Json.GetProperty("after").GetRawText());
+        Assert.Equal("report", (await Host.GetAsync("/api/jobs/backup")).Json.GetProperty("followers")[0].GetString());
+    }
+
+    [Fact]
+    public async Task Names_who_ran_after_a_job_that_is_deleted()
+    {
+        await Host.PutJobAsync("backup", Backup);
+        await Host.PutJobAsync("report", After);
+
+        var deleted = await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup");
+
+        Assert.Equal(["after: 'report' depends on the deleted job 'backup'; change its `after`, or recreate 'backup'"], Warnings(deleted.Json));
+        Assert.Equal(
+            ["after: job 'backup' does not exist yet", "after: job 'other' does not exist yet"],
+            Warnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0]));
+    }
+
+    [Fact]
+    public async Task Warns_of_a_job_that_no_node_can_run_wherever_it_is_shown()
+    {
+        const string gpu = """{"schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"gpu":"a100"}}}""";
+
+        var put = await Host.PutJobAsync("train", gpu);
+        var shown = await Host.GetAsync("/api/jobs/train");
+        var preview = await Host.SendAsync(HttpMethod.Post, "/api/preview", gpu);
+        var listed = (await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0];
+
+        foreach (var answer in new[] { put.Json, shown.Json, preview.Json, listed }) Assert.Equal(["target: none of 1 executors has gpu=a100"], Warnings(answer));
+    }
+
+    private static IEnumerable<string> Warnings(JsonElement answer) => answer.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!);
+
+    [Fact]
+    public async Task Shows_what_a_job_waits_for()
+    {
+        await Host.PutJobAsync("report", After);
+        var view = (await Client.FindJobAsync(JobId.Of("report"), CancellationToken.None))!;
+        Client.Keep(view with { Waiting = [new WaitingJoin(FakeClient.Now, "m1", [new ParentEnd(JobId.Of("backup"), Outcome.Failed)], [JobId.Of("other")])] });
+
+        var waiting = (await Host.GetAsync("/api/jobs/report")).Json.GetProperty("waiting")[0];
+
+        Assert.Equal("""{"due":"2026-11-24T07:00:00Z","suffix":"m1","ended":{"backup":"Failed"},"missing":["other"]}""", waiting.GetRawText());
+    }
+
+    [Fact]
+    public async Task Answers_a_circle_by_409_and_its_path()
+    {
+        Client.Reply = new JobReply.Refused("after: 'a' would run after itself: a -> b -> a");
+
+        Assert.Contains("a -> b -> a", (await Host.PutJobAsync("report", After)).AssertProblem(409, "refused"));
+    }
+}

@@ -1,0 +1,155 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests;
+
+public sealed class JobListApiSpec : ApiSpec
+{
+    [Theory]
+    [InlineData("", "alpha bravo charlie delta")]
+    [InlineData("?q=DUMP", "alpha charlie")]
+    [InlineData("?q=dump%20nightly", "alpha")]
+    [InlineData("?label=team=pay", "alpha bravo")]
+    [InlineData("?state=running", "bravo")]
+    [InlineData("?state=Paused", "charlie")]
+    [InlineData("?outcome=failed", "bravo charlie")]
+    [InlineData("?outcome=Failed&label=team%3Dpay", "bravo")]
+    [InlineData("?node=n1", "bravo")]
+    [InlineData("?sort=-name", "delta charlie bravo alpha")]
+    [InlineData("?sort=next", "delta alpha bravo charlie")]
+    [InlineData("?sort=-last", "charlie bravo alpha delta")]
+    [InlineData("?sort=state", "bravo alpha delta charlie")]
+    public async Task Lists_what_fits_in_the_order_that_is_asked_for(string query, string expected)
+    {
+        await KeepSomeAsync();
+
+        Assert.Equal(expected, await NamesAsync(query));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("&sort=-name")]
+    [InlineData("&sort=next")]
+    [InlineData("&sort=-last")]
+    [InlineData("&sort=-state&q=a")]
+    public async Task Pages_through_any_order_though_jobs_come_and_go(string query)
+    {
+        await KeepSomeAsync();
+        var expected = (await NamesAsync("?limit=100" + query)).Split(' ');
+
+        var names = new List<string>();
+        for (string? cursor = ""; cursor is not null;)
+        {
+            var page = (await Host.GetAsync("/api/jobs?limit=1" + query + (cursor.Length > 0 ? "&cursor=" + cursor : ""))).Json;
+            Assert.Equal(expected.Length - names.Count, page.GetProperty("total").GetInt32());
+            names.Add(page.GetProperty("items")[0].GetProperty("name").GetString()!);
+            // What has been read is deleted, and so is the place that the cursor names.
+            Client.Forget(JobId.Of(names[^1]));
+            cursor = page.GetProperty("next").GetString();
+        }
+
+        Assert.Equal(expected, names);
+    }
+
+    [Theory]
+    [InlineData("state=asleep", "state")]
+    [InlineData("outcome=1", "outcome")]
+    [InlineData("label=pay", "label")]
+    [InlineData("sort=size", "sort")]
+    [InlineData("sort=--name", "sort")]
+    [InlineData("sort=", "sort")]
+    [InlineData("colour=red", "colour")]
+    [InlineData("q=a&q=b", "q")]
+    [InlineData("cursor=AAAA", "cursor")]
+    public async Task Refuses_a_query_that_it_does_not_understand(string query, string field) =>
+        (await Host.GetAsync("/api/jobs?" + query)).AssertField(field, "invalid-query");
+
+    [Fact]
+    public async Task Refuses_the_cursor_of_another_order()
+    {
+        await KeepSomeAsync();
+        var cursor = (await Host.GetAsync("/api/jobs?limit=1&sort=next")).Json.GetProperty("next").GetString();
+
+        (await Host.GetAsync("/api/jobs?limit=1&cursor=" + cursor)).AssertField("cursor", "invalid-query");
+    }
+
+    [Fact]
+    public async Task Reads_jobs_without_a_scheduler_and_says_how_old_they_are()
+    {
+        await KeepSomeAsync();
+        Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
+        Client.Projection.StaleSince = FakeClient.Now.AddSeconds(-41.5);
+
+        foreach (var path in new[] { "/api/jobs", "/api/jobs/alpha", "/api/jobs:export" })
+        {
+            var answer = await Host.GetAsync(path);
+            Assert.Equal((200, "42"), (answer.Status, Assert.Single(answer.Headers.GetValues("X-Dcron-Stale-Seconds"))));
+            Assert.Contains("alpha", answer.Text);
+        }
+
+        // There may be one by now.
+        (await Host.GetAsync("/api/jobs/zulu")).AssertProblem(503, "scheduler-unavailable");
+    }
+
+    [Fact]
+    public async Task Asks_the_scheduler_for_one_job_though_nobody_tells_this_node_of_changes()
+    {
+        await KeepSomeAsync();
+        Client.Projection.StaleSince = FakeClient.Now.AddSeconds(-41.5);
+
+        var answer = await Host.GetAsync("/api/jobs/alpha");
+
+        Assert.Equal((200, false), (answer.Status, answer.Headers.Contains("X-Dcron-Stale-Seconds")));
+    }
+
+    [Fact]
+    public async Task Shows_a_job_though_the_scheduler_has_only_just_gone()
+    {
+        await KeepSomeAsync();
+        Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
+
+        var answer = await Host.GetAsync("/api/jobs/alpha");
+
+        Assert.Equal(200, answer.Status);
+        Assert.True(answer.Headers.Contains("X-Dcron-Stale-Seconds"));
+    }
+
+    private async Task KeepSomeAsync()
+    {
+        var alpha = await PutAsync("alpha", """{"schedule": "0 4 * * *", "work": {"kind": "shell", "command": "pg_dump x"}, "description": "Nightly", "labels": {"team": "pay"}}""");
+        var bravo = await PutAsync("bravo", """{"schedule": "0 5 * * *", "work": {"kind": "noop"}, "labels": {"team": "pay"}}""");
+        var charlie = await PutAsync("charlie", """{"schedule": "0 6 * * *", "work": {"kind": "http", "url": "http://x/dump"}}""");
+        await PutAsync("delta", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""");
+
+        Client.Keep(Ended(alpha, Outcome.Succeeded, 3));
+        var execution = ExecutionId.Scheduled(bravo.Definition.Name, FakeClient.Now);
+        Client.Keep(Ended(bravo, Outcome.Failed, 2) with
+        {
+            Open =
+            [
+                new ExecutionView(execution, Trigger.Schedule, 1,
+                    [new AttemptView(new AttemptId(execution, "n1", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now, null)]),
+            ],
+        });
+        Client.Keep(Ended(charlie, Outcome.Failed, 1) with { Pause = new Pause(FakeClient.Now, ""), Next = [] });
+    }
+
+    private static JobView Ended(JobView job, Outcome outcome, int minutesAgo) =>
+        job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, FakeClient.Now), outcome, "", FakeClient.Now.AddMinutes(-minutesAgo))] };
+
+    private async Task<JobView> PutAsync(string name, string json)
+    {
+        Assert.Equal(201, (await Host.PutJobAsync(name, json)).Status);
+        return (await Client.FindJobAsync(JobId.Of(name), CancellationToken.None))!;
+    }
+
+    private async Task<string> NamesAsync(string query)
+    {
+        var answer = await Host.GetAsync("/api/jobs" + query);
+        Assert.Equal(200, answer.Status);
+        return string.Join(' ', answer.Json.GetProperty("items").EnumerateArray().Select(j => j.GetProperty("name").GetString()));
+    }
+}

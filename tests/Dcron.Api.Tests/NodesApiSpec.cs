@@ -1,0 +1,83 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Api.Tests;
+
+public sealed class NodesApiSpec : ApiSpec
+{
+    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), "a", 1);
+    private static readonly AttemptView Running = new(Attempt, AttemptState.Running, FakeClient.Now, FakeClient.Now, null);
+
+    [Fact]
+    public async Task Shows_a_node_with_what_it_has_to_do()
+    {
+        Client.Attempts["a"] = NodeAttempts.Of([Running, new(Attempt with { Number = 2 }, AttemptState.Armed, FakeClient.Now.AddSeconds(5), null, null)], 10);
+
+        var node = (await Host.GetAsync("/api/nodes/a")).Json;
+
+        Assert.Equal((1, 0, 1), (node.GetProperty("running").GetInt32(), node.GetProperty("queued").GetInt32(), node.GetProperty("armed").GetInt32()));
+        Assert.Equal(
+            """
+            [{"executionId":"backup.20261124T070000Z","job":"backup","attempt":1,"state":"running","startAt":"2026-11-24T07:00:00Z","startedAt":"2026-11-24T07:00:00Z"},
+            {"executionId":"backup.20261124T070000Z","job":"backup","attempt":2,"state":"armed","startAt":"2026-11-24T07:00:05Z","startedAt":null}]
+            """.ReplaceLineEndings(""),
+            node.GetProperty("attempts").GetRawText());
+        Assert.Equal(System.Text.Json.JsonValueKind.Null, (await Host.GetAsync("/api/nodes/b")).Json.GetProperty("attempts").ValueKind);
+    }
+
+    [Fact]
+    public async Task Drains_a_node_and_gives_it_back()
+    {
+        Client.Attempts["a"] = NodeAttempts.Of([Running], 10);
+
+        await Host.PutJobAsync("backup", """{"schedule":"@daily","work":{"kind":"noop"}}""");
+        await Host.PutJobAsync("elsewhere", """{"schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"dc":"moon"}}}""");
+
+        var drained = await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain", """{"reason": "new disk", "by": "ada"}""");
+
+        Assert.Equal(
+            """{"node":"a","change":"created","drained":{"at":"2026-11-24T07:00:00Z","reason":"new disk","by":"ada"},"running":1,"queued":0,"armed":0,"empty":false,"tiedJobs":["backup"]}""",
+            drained.Text);
+        Assert.Equal("new disk", (await Host.GetAsync("/api/nodes")).Json.GetProperty("items")[0].GetProperty("drained").GetProperty("reason").GetString());
+        Assert.Equal("""{"node":"a","change":"deleted"}""", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/undrain")).Text);
+        Assert.Equal("""{"node":"a","change":"none"}""", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/undrain")).Text);
+    }
+
+    [Fact]
+    public async Task Waits_until_a_drained_node_has_nothing_left()
+    {
+        Client.Attempts["a"] = NodeAttempts.Of([Running], 10);
+        var draining = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
+        var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        Client.Attempts["a"] = NodeAttempts.Of([], 10);
+        while (!draining.IsCompleted)
+        {
+            clock.Advance(TimeSpan.FromMilliseconds(500));
+            await Task.Yield();
+        }
+
+        Assert.True((await draining).Json.GetProperty("empty").GetBoolean());
+    }
+
+    [Fact]
+    public async Task Refuses_a_node_that_it_does_not_know_or_that_runs_nothing()
+    {
+        Assert.Contains("list nodes with dcron node list", (await Host.GetAsync("/api/nodes/worker-7")).AssertProblem(404, "node-not-found"));
+        (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/drain")).AssertProblem(404, "node-not-found");
+        (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/undrain")).AssertProblem(404, "node-not-found");
+        Assert.Contains("does not have the executor role", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/b/drain")).AssertProblem(409, "cluster-refused"));
+    }
+
+    [Theory]
+    [InlineData("?wait=soon", "{}", "wait", "invalid-query")]
+    [InlineData("?wait=25h", "{}", "wait", "invalid-query")]
+    [InlineData("", """{"reason": "two\nlines"}""", "reason", "invalid-document")]
+    [InlineData("", """{"until": "tomorrow"}""", "until", "invalid-document")]
+    public async Task Refuses_what_it_does_not_understand(string query, string body, string field, string kind) =>
+        (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain" + query, body)).AssertField(field, kind);
+}

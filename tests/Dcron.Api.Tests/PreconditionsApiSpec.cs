@@ -1,0 +1,142 @@
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Tests;
+
+public sealed class PreconditionsApiSpec : ApiSpec
+{
+    private static readonly JobId Job = JobId.Of("backup");
+
+    [Fact]
+    public async Task Names_the_definition_with_each_answer_about_a_job()
+    {
+        var put = await Host.PutJobAsync("backup", Backup);
+        var paused = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause");
+        var shown = await Host.GetAsync("/api/jobs/backup");
+        var edited = await Host.PutJobAsync("backup", Backup.Replace("0 3", "0 4"));
+
+        Assert.Equal("\"1-1a20c5ab180\"", put.Headers.ETag!.Tag);
+        Assert.Equal((put.Headers.ETag, put.Headers.ETag), (paused.Headers.ETag, shown.Headers.ETag));
+        Assert.NotEqual(put.Headers.ETag, edited.Headers.ETag);
+    }
+
+    [Fact]
+    public async Task Hands_what_the_client_expects_to_the_scheduler()
+    {
+        var etag = (await Host.PutJobAsync("backup", Backup)).Headers.ETag!.Tag;
+        var version = new JobVersion(1, FakeClient.Now);
+
+        await SendAsync(HttpMethod.Put, "If-Match", etag);
+        await SendAsync(HttpMethod.Put, "If-None-Match", "*");
+        await SendAsync(HttpMethod.Delete, "If-Match", etag);
+
+        var commands = Client.Commands.Skip(1).ToList();
+        Assert.Equal([version, JobVersion.Absent], commands.OfType<JobCommand.Put>().Select(p => p.Expected!.Value));
+        Assert.Equal(version, Assert.Single(commands.OfType<JobCommand.Delete>()).Expected);
+    }
+
+    [Fact]
+    public async Task Says_what_the_job_is_where_it_is_not_what_was_expected()
+    {
+        await Host.PutJobAsync("backup", Backup);
+        Client.Reply = new JobReply.Changed(Job, new JobVersion(7, FakeClient.Now));
+
+        var detail = (await SendAsync(HttpMethod.Put, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(412, "precondition-failed");
+        Assert.Equal("Job 'backup' is now at revision 7, with ETag \"7-1a20c5ab180\". Nothing was changed. Fetch the job again before retrying.", detail);
+
+        Client.Reply = new JobReply.Changed(Job, JobVersion.Absent);
+        detail = (await SendAsync(HttpMethod.Delete, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(412, "precondition-failed");
+        Assert.Equal("Job 'backup' does not exist or has been deleted. Nothing was changed.", detail);
+    }
+
+    // "1-1a20c5ab180" is the job as it is.
+    [Theory]
+    [InlineData("PUT", "If-Match", "*", 200)]
+    [InlineData("PUT", "If-Match", "\"7-1a20c5ab180\", \"1-1a20c5ab180\"", 200)]
+    [InlineData("PUT", "If-Match", "\"7-1a20c5ab180\", \"of another server\"", 412)]
+    [InlineData("PUT", "If-Match", "\"of another server\"", 412)]
+    [InlineData("PUT", "If-Match", "W/\"1-1a20c5ab180\"", 412)] // a weak tag proves nothing for a change
+    [InlineData("PUT", "If-None-Match", "*", 412)]
+    [InlineData("PUT", "If-None-Match", "\"1-1a20c5ab180\"", 412)]
+    [InlineData("PUT", "If-None-Match", "W/\"1-1a20c5ab180\"", 412)]
+    [InlineData("PUT", "If-None-Match", "\"7-1a20c5ab180\"", 200)]
+    [InlineData("DELETE", "If-Match", "*", 200)]
+    [InlineData("DELETE", "If-None-Match", "*", 412)]
+    [InlineData("DELETE", "If-Match", "\"\"", 412)]
+    [InlineData("GET", "If-None-Match", "\"1-1a20c5ab180\"", 304)]
+    [InlineData("GET", "If-None-Match", "\"7-1a20c5ab180\", W/\"1-1a20c5ab180\"", 304)]
+    [InlineData("GET", "If-None-Match", "*", 304)]
+    [InlineData("GET", "If-None-Match", "\"7-1a20c5ab180\"", 200)]
+    public async Task Judges_each_precondition_as_the_standard_says(string method, string header, string value, int status)
+    {
+        await Host.PutJobAsync("backup", Backup);
+
+        var answer = await SendAsync(new HttpMethod(method), header, value);
+
+        Assert.Equal(status, answer.Status);
+        if (status == 304) Assert.Equal(("\"1-1a20c5ab180\"", ""), (answer.Headers.ETag!.Tag, answer.Text));
+    }
+
+    [Theory]
+    [InlineData("If-Match", "*", 412)]
+    [InlineData("If-Match", "\"of another server\"", 412)]
+    [InlineData("If-None-Match", "\"of another server\"", 201)]
+    public async Task Judges_them_also_where_there_is_no_such_job(string header, string value, int status) =>
+        Assert.Equal(status, (await SendAsync(HttpMethod.Put, header, value)).Status);
+
+    [Fact]
+    public async Task Looks_again_where_somebody_else_was_faster()
+    {
+        await Host.PutJobAsync("backup", Backup);
+        Client.Overtake = command =>
+        {
+            Client.Overtake = _ => { };
+            var view = Client.FindJobAsync(Job, CancellationToken.None).GetAwaiter().GetResult()!;
+            Client.Keep(view with { Revision = view.Revision + 1 });
+        };
+
+        Assert.Equal(200, (await SendAsync(HttpMethod.Put, "If-Match", "*")).Status);
+    }
+
+    [Theory]
+    [InlineData("PUT", "If-Match", "1-1a20c5ab180")]
+    [InlineData("PUT", "If-None-Match", "\"1-1a20c5ab180")]
+    [InlineData("GET", "If-None-Match", "yesterday")]
+    public async Task Refuses_a_precondition_that_is_no_tag(string method, string header, string value)
+    {
+        (await SendAsync(new HttpMethod(method), header, value)).AssertProblem(400, "bad-request");
+        Assert.Empty(Client.Commands);
+    }
+
+    [Fact]
+    public async Task Judges_both_preconditions_of_a_request()
+    {
+        await Host.PutJobAsync("backup", Backup);
+        var answer = await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)), request =>
+        {
+            request.Headers.TryAddWithoutValidation("If-Match", "\"1-1a20c5ab180\"");
+            request.Headers.TryAddWithoutValidation("If-None-Match", "*");
+        });
+
+        answer.AssertProblem(412, "precondition-failed");
+    }
+
+    [Theory]
+    [InlineData("/api/jobs/backup")]
+    [InlineData("/api/jobs")]
+    [InlineData("/api/jobs:export")]
+    [InlineData("/openapi/v1.json")]
+    public async Task Answers_head_like_get_without_a_body(string path)
+    {
+        await Host.PutJobAsync("backup", Backup);
+
+        var (get, head) = (await Host.GetAsync(path), await Host.SendAsync(HttpMethod.Head, path));
+
+        Assert.Equal((get.Status, get.ContentType, get.Headers.ETag, ""), (head.Status, head.ContentType, head.Headers.ETag, head.Text));
+        if (path == "/api/jobs/backup") Assert.Equal(get.ContentHeaders.ContentLength, head.ContentHeaders.ContentLength);
+    }
+
+    private Task<Answer> SendAsync(HttpMethod method, string header, string value) => Host.SendAsync(
+        method, "/api/jobs/backup", method == HttpMethod.Put ? ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)) : null,
+        request => request.Headers.TryAddWithoutValidation(header, value));
+}

@@ -1,0 +1,40 @@
+using Dcron.Core.Calendars;
+
+namespace Dcron.Api.Tests;
+
+public sealed class PreviewApiSpec : ApiSpec
+{
+    [Fact]
+    public async Task Tells_when_a_job_would_run_and_where()
+    {
+        Client.Calendars[CalendarId.Of("wednesdays")] = new CalendarDefinition { Name = CalendarId.Of("wednesdays"), Weekly = [DayOfWeek.Wednesday] };
+
+        var answer = await PreviewAsync("""{"schedule": "0 3 * * *", "timezone": "Europe/Berlin", "calendars": ["wednesdays"], "target": {"tags": {"dc": "eu"}}}""", "?count=2");
+
+        Assert.Equal(200, answer.Status);
+        var items = answer.Json.GetProperty("items");
+        Assert.Equal(("2026-11-25T02:00:00Z", "calendar 'wednesdays': Wednesday"), (items[0].GetProperty("due").GetString(), items[0].GetProperty("excluded").GetString()));
+        Assert.Equal(("2026-11-26T02:00:00Z", null), (items[1].GetProperty("due").GetString(), items[1].GetProperty("excluded").GetString()));
+        var candidates = answer.Json.GetProperty("candidates");
+        Assert.Equal("a", Assert.Single(candidates.GetProperty("nodes").EnumerateArray()).GetString());
+        Assert.Equal("b", Assert.Single(candidates.GetProperty("others").EnumerateArray()).GetProperty("node").GetString());
+    }
+
+    [Fact]
+    public async Task Takes_the_document_of_a_whole_job() =>
+        Assert.Equal(200, (await PreviewAsync("""{"name": "backup", "schedule": "H 3 * * *", "jitter": "5m", "work": {"kind": "shell", "command": "backup.sh"}}""")).Status);
+
+    [Fact]
+    public async Task Takes_null_for_what_is_left_out() =>
+        Assert.Equal(200, (await PreviewAsync("""{"work": null, "schedule": "H 3 * * *", "name": null}""")).Status);
+
+    [Theory]
+    [InlineData("{}", "schedule")]
+    [InlineData("""{"schedule": "@daily", "\ud800": 1}""", "body")]
+    [InlineData("""{"schedule": "@daily", "work": "noop"}""", "work")]
+    [InlineData("""{"schedule": "@daily", "calendars": ["holidays"]}""", "calendars")]
+    [InlineData("""{"schedule": "@daily", "colour": "red"}""", "colour")]
+    public async Task Names_what_is_wrong(string document, string field) => (await PreviewAsync(document)).AssertField(field);
+
+    private Task<Answer> PreviewAsync(string document, string query = "") => Host.SendAsync(HttpMethod.Post, "/api/preview" + query, document);
+}

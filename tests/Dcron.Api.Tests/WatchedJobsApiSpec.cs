@@ -1,0 +1,157 @@
+using Dcron.Api.Tests.Dkron;
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Api.Tests;
+
+/// <summary>The fake scheduler accepts everything, so each refusal here comes from the API or the CLI.</summary>
+public sealed class WatchedJobsApiSpec : DkronSpec
+{
+    private const string Source = "/etc/cron.d/php:3 on a";
+
+    [Theory]
+    [InlineData("export")]
+    [InlineData("export --full")]
+    [InlineData("crontab export")]
+    public async Task Exports_omit_watched_jobs_and_say_so(string command)
+    {
+        KeepWatched();
+        KeepNative("ordinary");
+
+        var run = await DcronAsync(command);
+
+        Assert.Contains("ordinary", run.Out);
+        Assert.DoesNotContain("php", run.Out);
+        Assert.Contains("of watched crontabs", run.Error);
+    }
+
+    [Theory]
+    [InlineData("job list", 0)]
+    [InlineData("job list --search cron.d", 0)]
+    [InlineData("job edit php", 1)]
+    [InlineData("run php --dry-run --env A=1", 1)]
+    [InlineData("job backfill php --from 2026-11-20T00:00:00Z --to 2026-11-21T00:00:00Z --dry-run", 1)]
+    public async Task Commands_name_file_line_and_node(string command, int exitCode)
+    {
+        KeepWatched();
+
+        var run = await DcronAsync(command);
+
+        Assert.Contains(Source, run.Out + run.Error);
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task A_prune_keeps_watched_jobs_of_the_same_owner()
+    {
+        KeepWatched();
+
+        await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?owner=web&prune=true", """[{"name":"new","schedule":"@daily","work":{"kind":"noop"}}]""");
+
+        Assert.IsType<JobCommand.Put>(Assert.Single(Client.Commands));
+    }
+
+    [Fact]
+    public async Task A_dry_run_rejects_an_edit_and_a_copy()
+    {
+        var document = JobDocument.ToJson(KeepWatched().Definition);
+        var copy = document.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
+
+        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?dryRun=true", $"[{document},{copy}]");
+
+        Assert.Equal(2, answer.Json.GetProperty("summary").GetProperty("refused").GetInt32());
+        Assert.All(answer.Json.GetProperty("items").EnumerateArray(), item => Assert.Contains(Source, item.GetProperty("problems")[0].GetString()));
+    }
+
+    [Fact]
+    public async Task A_job_can_depend_only_on_a_once_line()
+    {
+        const string Dependent = """{"after":{"jobs":["php"]},"work":{"kind":"noop"}}""";
+        KeepWatched();
+        Assert.Contains($"({Source}); dependent jobs require '# dcron: once'", (await Host.PutJobAsync("next", Dependent)).AssertProblem(409, "refused"));
+
+        KeepWatched(once: true);
+        Assert.Equal(201, (await Host.PutJobAsync("next", Dependent)).Status);
+    }
+
+    [Fact]
+    public async Task Dkron_clients_can_toggle_but_neither_save_nor_copy()
+    {
+        KeepWatched();
+        var copy = (await GetAsync("/v1/jobs/php")).Text.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
+
+        Assert.Contains($"defined by {Source}", (await PostAsync("/v1/jobs", copy)).Text);
+        Assert.Contains($"defined by {Source}", (await PostAsync("/v1/jobs", """{"name":"php","schedule":"@daily","disabled":true}""")).Text);
+        await PostAsync("/v1/jobs/php/toggle");
+        await PostAsync("/v1/jobs/php/toggle");
+
+        Assert.Equal([typeof(JobCommand.Pause), typeof(JobCommand.Resume)], Client.Commands.Select(command => command.GetType()));
+    }
+
+    [Fact]
+    public async Task A_Dkron_restore_creates_only_the_other_jobs()
+    {
+        KeepWatched();
+        KeepNative("ordinary");
+        using var form = new MultipartFormDataContent { { new StringContent((await GetAsync("/v1/jobs")).Text), "file", "backup.json" } };
+        Client.Clear();
+
+        Assert.Contains("fail create php", (await Host.SendAsync(HttpMethod.Post, "/v1/restore", form)).Text);
+        Assert.Equal("ordinary", Assert.Single(Client.Commands).Job.Value);
+    }
+
+    [Fact]
+    public async Task Doctor_status_and_the_badge_show_a_node_that_is_up_but_does_not_report()
+    {
+        var job = KeepWatched();
+        Assert.DoesNotContain("no reports", (await DcronAsync("doctor")).Out);
+        Assert.DoesNotContain("unreported", (await DcronAsync("status")).Out);
+
+        Client.Keep(job with { Cursor = job.Cursor.AddDays(-1), UpdatedAt = job.Cursor.AddDays(-1) });
+
+        Assert.Matches("reports +warning +no reports from a, .*: php", (await DcronAsync("doctor")).Out);
+        Assert.Contains("jobs: 1 blocked or unreported", (await DcronAsync("status")).Out);
+        Assert.Contains("crontab: not reported yet by node a", (await DcronAsync("job show php")).Out);
+        Assert.Contains("1 of 1 unreported", (await GetAsync("/api/badge")).Text);
+    }
+
+    [Fact]
+    public async Task The_blocked_jobs_are_the_enabled_ones_that_cannot_run_or_are_unreported()
+    {
+        var line = KeepWatched();
+        Client.Keep(line with { Definition = line.Definition with { Crontab = line.Definition.Crontab! with { Nodes = ["gone"] } } });
+        KeepNative("fine");
+        KeepNative("orphan", job => job with { Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All) });
+        var homeless = KeepNative("homeless", job => job with { Target = job.Target with { Tags = job.Target.Tags.Add("gpu", "none") } });
+        Client.Keep(homeless with { Definition = homeless.Definition with { Name = JobId.Of("paused") }, Pause = new Pause(line.Cursor, "") });
+
+        Assert.Equal("homeless\norphan\nphp\n", (await DcronAsync("job list --blocked -o name")).Out);
+    }
+
+    [Fact]
+    public async Task Crontab_problems_reach_doctor_but_no_caller_with_a_label_scope()
+    {
+        Client.Nodes = [.. Client.Nodes.Select(node => node with { Problems = node.Problems.Add("crontabs", $"/etc/cron.d/{node.Name}:7: bad minute") })];
+        using var access = new CallerContext(new AccessSettings(Required: true), Client.Tokens.Copy, Client.Tokens.Clock);
+        access.Enter(new Caller(CallerKind.Person, "ada", Role.Editor, [new JobLabel("team", "web")]), "127.0.0.1", "ui");
+        var (limited, cancel) = (new GuardedClient(Client, Client.Projection, Client.Projection, access), TestContext.Current.CancellationToken);
+
+        Assert.Matches("(?s)crontabs +warning +on a: /etc/cron.d/a:7: bad minute.*on b: /etc/cron.d/b:7", (await DcronAsync("doctor")).Out);
+        Assert.Contains("/etc/cron.d/a:7", (await DcronAsync("node show a")).Out);
+        Assert.Empty((await limited.ListNodesAsync(cancel))[0].Problems);
+        Assert.Empty((await limited.ShowClusterAsync(cancel)).Members[0].Problems);
+    }
+
+    private Task<CliRun> DcronAsync(string command) => CliRun.OfAsync(command.Split(' '), endpointVariable: Host.Http.BaseAddress!.ToString());
+
+    private JobView KeepWatched(bool once = false) => KeepNative("php", job => job with
+    {
+        Labels = job.Labels.Add("owner", "web"),
+        Crontab = new CrontabSource { File = "/etc/cron.d/php", Line = 3, Key = "k", Digest = "d", Nodes = ["a"], IsLocal = !once },
+    });
+}

@@ -1,0 +1,30 @@
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+
+namespace Dcron.Application.Tests.Access;
+
+public sealed class AccessSettingsSpec
+{
+    [Theory]
+    [InlineData("auto", false, false, 0)]
+    [InlineData("auto", true, true, 0)]
+    [InlineData("required", false, true, 0)]
+    [InlineData("anonymous", true, false, 1)]
+    public void Asks_with_a_certificate_and_warns_where_that_is_turned_off(string mode, bool secured, bool asks, int warned)
+    {
+        var (settings, warnings) = (new Settings(), new List<string>());
+        settings.Set("dcron.auth.mode", mode, "the test");
+
+        Assert.Equal((asks, warned), (AccessSettingsReader.Read(settings, secured, [], warnings).Required, warnings.Count));
+    }
+
+    [Fact]
+    public void Refuses_another_mode_and_a_proxy_by_name()
+    {
+        using var loading = new Loading();
+
+        var problems = loading.Set("dcron.auth.mode=off", "dcron.http.proxies=[\"::1\", \"10.0.0.0/8\", \"nginx\"]").Problems();
+
+        Assert.Collection(problems, mode => Assert.Contains("anonymous", mode), proxy => Assert.Contains("'nginx' is invalid", proxy));
+    }
+}

@@ -1,0 +1,82 @@
+using System.Threading.Channels;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Tests.Access;
+
+/// <summary>What takes more jobs, or more time, than a real node is given in a test.</summary>
+public sealed class GuardedClientSpec : IDisposable
+{
+    private readonly FakeClient whole = new();
+    private readonly CallerContext access;
+    private readonly GuardedClient client;
+
+    public GuardedClientSpec()
+    {
+        access = new CallerContext(new AccessSettings(Required: true), whole.Tokens.Copy, whole.Tokens.Clock);
+        access.Enter(new Caller(CallerKind.Person, "ada", Role.Editor, [new("team", "web")]), "127.0.0.1", "ui");
+        client = new GuardedClient(
+            whole, whole.Projection, new GuardedProjection(access, new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock)), access);
+    }
+
+    public void Dispose() => access.Dispose();
+
+    [Fact]
+    public async Task Pages_through_a_few_jobs_among_many_of_others()
+    {
+        for (var i = 1; i <= 3300; i++) Keep($"job{i:0000}", i % 1100 == 0 ? "web" : "db");
+
+        var first = await client.ListJobsAsync(null, 2, default);
+        var second = await client.ListJobsAsync(JobId.Of(first.Next!), 2, default);
+
+        Assert.Equal(["job1100", "job2200", "job3300"], first.Items.Concat(second.Items).Select(job => job.Definition.Name.Value));
+        Assert.Null(second.Next);
+    }
+
+    [Theory]
+    [InlineData(-10, false)]
+    [InlineData(1, true)]
+    public async Task Hides_the_runs_of_an_earlier_job_of_that_name_but_not_a_backfill(int startedAfterDays, bool seen)
+    {
+        Keep("backup", "web");
+        var (id, started) = (ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now.AddDays(-10)), FakeClient.Now.AddDays(startedAfterDays));
+        var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Ended, started, started, null);
+        whole.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
+
+        Assert.Equal(seen, await client.FindExecutionAsync(id, default) is not null);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Followed_output_ends_when_the_job_is_relabelled_but_not_when_it_is_deleted(bool relabelled)
+    {
+        Keep("backup", "web");
+        var attempt = new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), "a", 1);
+        whole.Executions[attempt.Execution] = new ExecutionView(attempt.Execution, Trigger.Schedule, 1, []);
+        var output = whole.Outputs[attempt] = Channel.CreateUnbounded<OutputPart>();
+        Assert.True(output.Writer.TryWrite(new OutputPart(0, "a", 1, 0)) && output.Writer.TryWrite(new OutputPart(1, "b", 2, 0)));
+        await using var parts = client.FollowOutputAsync(attempt, 0, default).GetAsyncEnumerator();
+        Assert.True(await parts.MoveNextAsync());
+
+        if (relabelled) Keep("backup", "db");
+        else whole.Forget(attempt.Execution.Job);
+
+        if (relabelled) await Assert.ThrowsAsync<RefusalException>(async () => await parts.MoveNextAsync());
+        else Assert.True(await parts.MoveNextAsync());
+    }
+
+    private void Keep(string name, string team)
+    {
+        var job = new JobDefinition { Name = JobId.Of(name), Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)), Work = new NoopWork() };
+        whole.Keep(new JobView(job with { Labels = job.Labels.Add("team", team) }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+    }
+}

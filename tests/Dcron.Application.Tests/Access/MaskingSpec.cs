@@ -1,0 +1,44 @@
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Tests.Access;
+
+public sealed class MaskingSpec
+{
+    [Fact]
+    public void Hides_the_default_of_an_input_that_is_a_secret_by_its_name()
+    {
+        var (name, work) = (JobId.Of("load"), new HttpWork { Url = "https://example.org" });
+        var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
+        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work, Inputs = [input] };
+
+        Assert.Equal("***", Masking.Of(job).Inputs[0].Default);
+        Assert.Contains("db_password", Masking.WhyNot(Caller.Anybody with { Kind = CallerKind.Certificate }, Masking.Of(job), job));
+    }
+
+    [Theory]
+    [InlineData("executor http: the header 'Authorization SECRET' has no colon")]
+    [InlineData("executor http: 'ftp://me:SECRET@x' is not an absolute http or https address")]
+    public void Hides_credentials_in_the_reason_of_a_job_that_an_earlier_release_stored(string reason)
+    {
+        var (name, work) = (JobId.Of("load"), new ForeignWork { Executor = "http", Reason = reason });
+        work = work with { Config = work.Config.Add("method", "GET") };
+        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
+
+        Assert.Equal(reason.Replace("SECRET", "***", StringComparison.Ordinal), Assert.IsType<ForeignWork>(Masking.Of(job).Work).Reason);
+    }
+
+    [Fact]
+    public void Takes_three_stars_for_a_value_only_where_nobody_is_asked()
+    {
+        var (name, work) = (JobId.Of("stars"), new HttpWork { Url = "https://example.org", Body = "***" });
+        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
+
+        Assert.Null(Masking.WhyNot(Caller.Anybody, job, stored: null));
+        Assert.Contains("work.body", Masking.WhyNot(Caller.Anybody with { Kind = CallerKind.Certificate }, job, stored: null));
+    }
+}

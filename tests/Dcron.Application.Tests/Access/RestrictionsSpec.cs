@@ -1,0 +1,163 @@
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
+using Dcron.Application.Migration;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+using Dcron.Storage.Etcd;
+
+namespace Dcron.Application.Tests.Access;
+
+/// <summary>Each case is allowed by default, and refused with its setting.</summary>
+public sealed class RestrictionsSpec
+{
+    private const string Protect = "protect-admin-pauses=on";
+
+    private static readonly JobId Name = JobId.Of("backup");
+    private static readonly JobLabel Team = new("team", "a");
+    private static readonly Caller Editor = new(CallerKind.Person, "ada", Role.Editor, [Team]);
+    private static readonly Caller Administrator = new(CallerKind.Person, "root", Role.Administrator, []);
+    private static readonly JobDefinition Bare = new() { Name = Name, Schedule = ScheduleParser.Parse("@manually", null, Name), Work = new NoopWork() };
+    private static readonly JobDefinition Job = Bare with { Labels = Bare.Labels.Add(Team.Name, Team.Value) };
+
+    private readonly FakeClient whole = new();
+
+    public RestrictionsSpec() => Keep(Job);
+
+    [Theory]
+    [InlineData("limited.max-priority=10", 11, false, "")]
+    [InlineData("limited.ignore-blackouts=off", 0, true, "")]
+    [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "ada@example.org, eve@example.com")]
+    [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "eve@notexample.org")]
+    [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "eve%example.com@example.org")]
+    public async Task A_field_of_a_job(string setting, int priority, bool ignoreBlackouts, string email)
+    {
+        var wanted = Job with { Priority = priority, IgnoreBlackouts = ignoreBlackouts, Owner = new Owner("", email) };
+        Func<GuardedClient, Task> put = client => client.SendAsync(new JobCommand.Put(wanted), default);
+
+        Assert.False(await IsAllowedAsync(Editor, setting, put));
+        Assert.True(await IsAllowedAsync(Editor with { Labels = [] }, setting, put));
+        // The job has the value by now, so the team can go on editing it.
+        Assert.True(await IsAllowedAsync(Editor, setting, client => client.SendAsync(new JobCommand.Put(wanted with { Description = "new" }), default)));
+        Keep(Job);
+        Assert.True(await IsAllowedAsync(Editor, setting: null, put));
+    }
+
+    [Fact]
+    public async Task An_owner_in_a_listed_domain_is_allowed() => Assert.True(await IsAllowedAsync(
+        Editor, "limited.owner-email-domains=[\"example.org\"]",
+        client => client.SendAsync(new JobCommand.Put(Job with { Owner = new Owner("", "ada.l+cron@Example.org") }), default)));
+
+    [Fact]
+    public async Task A_run_during_a_pause_of_all_jobs()
+    {
+        const string setting = "limited.run-during-pause=off";
+        Assert.True(await IsAllowedAsync(Editor, setting, RunAsync));
+
+        whole.Pauses.Add(new PauseRule(null, "", "", FakeClient.Now, null));
+
+        Assert.False(await IsAllowedAsync(Editor, setting, RunAsync));
+        Assert.True(await IsAllowedAsync(Administrator, setting, RunAsync));
+        Assert.True(await IsAllowedAsync(Editor, setting: null, RunAsync));
+    }
+
+    [Theory]
+    [InlineData("lift")]
+    [InlineData("replace")]
+    [InlineData("run")]
+    public Task An_administrators_pause_of_a_label(string action) => AssertProtectedAsync(
+        byAdministrator =>
+        {
+            whole.Pauses.Clear();
+            whole.Pauses.Add(new PauseRule(Team, "", "root", FakeClient.Now, null) { ByAdministrator = byAdministrator });
+        },
+        client => action switch
+        {
+            "lift" => client.LiftPauseAsync(PauseRule.IdOf(Team), default),
+            "replace" => client.PauseJobsAsync(new SetPause(Team, "", "", FakeClient.Now.AddSeconds(1)), default),
+            _ => RunAsync(client),
+        });
+
+    [Theory]
+    [InlineData("lift")]
+    [InlineData("replace")]
+    [InlineData("run")]
+    public Task An_administrators_pause_of_a_job(string action) => AssertProtectedAsync(
+        byAdministrator => Keep(Job, new Pause(FakeClient.Now, "") { ByAdministrator = byAdministrator }),
+        client => action switch
+        {
+            "lift" => client.SendAsync(new JobCommand.Resume(Name), default),
+            "replace" => client.SendAsync(new JobCommand.Pause(Name, "") { Until = FakeClient.Now.AddSeconds(1) }, default),
+            _ => RunAsync(client),
+        });
+
+    [Fact]
+    public async Task A_refused_enable_through_the_Dkron_API_leaves_the_job_unchanged()
+    {
+        Keep(Job, new Pause(FakeClient.Now, "") { ByAdministrator = true });
+        var sent = new DkronJob
+        {
+            Name = Name.Value,
+            Schedule = "@every 1h",
+            Metadata = Job.Labels,
+            Executor = "shell",
+            ExecutorConfig = Bare.Labels.Add("command", "true"),
+        };
+
+        Assert.False(await IsAllowedAsync(
+            Editor, Protect, client => new DkronJobs(client, whole.Projection, whole.Tokens.Clock).SaveAsync(sent, dryRun: false, default)));
+
+        Assert.Equal(Job, (await whole.FindJobAsync(Name, default))!.Definition);
+    }
+
+    [Theory]
+    [InlineData("max-priority=101")]
+    [InlineData("owner-email-domains=[\"ada@example.org\"]")]
+    [InlineData("ignore-blackouts=never")]
+    public void A_wrong_value_is_refused(string setting)
+    {
+        using var loading = new Loading();
+
+        Assert.Contains("is invalid", Assert.Single(loading.Set("dcron.auth.limited." + setting).Problems()));
+    }
+
+    private static Task RunAsync(GuardedClient client) => client.SendAsync(new JobCommand.Run(Name, "m1"), default);
+
+    private async Task AssertProtectedAsync(Action<bool> pause, Func<GuardedClient, Task> act)
+    {
+        (bool ByAdministrator, Caller Caller, string? Setting, bool Allowed)[] cases =
+            [(true, Editor, Protect, false), (true, Administrator, Protect, true), (false, Editor, Protect, true), (true, Editor, null, true)];
+        foreach (var (byAdministrator, caller, setting, allowed) in cases)
+        {
+            pause(byAdministrator);
+            Assert.Equal(allowed, await IsAllowedAsync(caller, setting, act));
+        }
+    }
+
+    private void Keep(JobDefinition job, Pause? pause = null) =>
+        whole.Keep(new JobView(job, 1, FakeClient.Now, FakeClient.Now, pause, FakeClient.Now, [], [], []));
+
+    private async Task<bool> IsAllowedAsync(Caller caller, string? setting, Func<GuardedClient, Task> act)
+    {
+        using var loading = new Loading();
+        var settings = loading.Set(setting is null ? "dcron.auth.mode=required" : "dcron.auth." + setting).Load().Access;
+        using var access = new CallerContext(settings, whole.Tokens.Copy, whole.Tokens.Clock);
+        access.Enter(caller, "127.0.0.1", "api");
+        var sights = new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock);
+        try
+        {
+            await act(new GuardedClient(whole, whole.Projection, new GuardedProjection(access, sights), access));
+            return true;
+        }
+        catch (RefusalException denied)
+        {
+            Assert.Contains("(dcron.auth.", denied.Message);
+            return false;
+        }
+    }
+}

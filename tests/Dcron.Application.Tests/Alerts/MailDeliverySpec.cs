@@ -1,0 +1,112 @@
+using System.Net;
+using System.Text;
+using Dcron.Application.Alerts.Channels;
+using Dcron.Core.Alerts;
+using static Dcron.Fixtures.TestChannel;
+
+namespace Dcron.Application.Tests.Alerts;
+
+public sealed class MailDeliverySpec : IDisposable
+{
+    private const string Late = "Late <late@example.org>";
+
+    private readonly ScriptedServer smtp = new(), issuer = new();
+
+    private string OAuth =>
+        $$"""smtp { user = u, oauth { token-url = "http://127.0.0.1:{{issuer.Port}}/", client-id = c, client-secret = hush, scope = s } }""";
+
+    public void Dispose()
+    {
+        smtp.Dispose();
+        issuer.Dispose();
+    }
+
+    [Theory]
+    [InlineData("ops", DeliveryState.Delivered, Late)]
+    [InlineData("gone", DeliveryState.Sending, "")]
+    public async Task A_deferred_recipient_does_not_block_the_others(string other, DeliveryState state, string deferred)
+    {
+        smtp.Smtp(line => line.Contains("<late@") ? "450 4.1.2 Domain not found" : line.Contains("<gone@") ? "550 unknown" : null);
+        using var channel = Channel($"email.to = [\"{Late}\", \"{other}@example.org\"]");
+
+        var receipt = await channel.SendAsync(Failed);
+
+        Assert.Equal((state, deferred), (receipt.State, string.Concat(receipt.Deferred)));
+        Assert.Contains("deferred for late@example.org (450 4.1.2 Domain not found)", receipt.Detail);
+    }
+
+    [Theory]
+    [InlineData("534 5.7.9 Application-specific password required")]
+    [InlineData("535 5.7.139 SmtpClientAuthentication is disabled")]
+    [InlineData("550 5.7.30 Basic authentication is not supported")]
+    public async Task A_refused_login_shows_the_reply_without_credentials(string reply)
+    {
+        smtp.Smtp(line => line.StartsWith("AUTH", StringComparison.Ordinal) ? $"{reply}: {line} hush" : null);
+        using var channel = Channel("smtp { user = u, password = hush }");
+
+        Assert.Equal($"SMTP authentication failed: {reply}: AUTH PLAIN *** ***", (await channel.SendAsync(Failed)).Detail);
+    }
+
+    [Theory]
+    [InlineData(".", 599, "accepted by the mail server")]
+    [InlineData(".", 600, "did not confirm the message within 10 minutes")]
+    [InlineData("RCPT", 30, "did not accept the message within 30 s")]
+    public async Task Only_the_confirmation_may_take_ten_minutes(string command, int seconds, string detail)
+    {
+        TestChannel? current = null;
+        smtp.Smtp(line =>
+        {
+            if (!line.StartsWith(command, StringComparison.Ordinal)) return null;
+            current!.Clock.Advance(TimeSpan.FromSeconds(seconds));
+            return seconds == 599 ? null : "";
+        });
+        using var channel = current = Channel("");
+
+        Assert.Contains(detail, (await channel.SendAsync(Failed)).Detail);
+    }
+
+    [Theory]
+    [InlineData("", "vm", "::ffff:10.0.0.1", "[10.0.0.1]")]
+    [InlineData("", "localhost.localdomain", "fe80::1%2", "[IPv6:fe80::1]")]
+    [InlineData("", "vm.example.org", "10.0.0.1", "vm.example.org")]
+    [InlineData("10.0.0.2", "vm.example.org", "10.0.0.1", "[10.0.0.2]")]
+    public void The_greeting_has_a_full_name_or_an_address_literal(string configured, string host, string local, string expected) =>
+        Assert.Equal(expected, MailSender.HeloName(configured, host, IPAddress.Parse(local)));
+
+    [Fact]
+    public async Task An_OAuth_token_is_cached_until_it_expires_or_is_refused()
+    {
+        var refuse = false;
+        issuer.Http(_ => ("200 OK", $$"""{"access_token": "hush{{issuer.Received.Count}}", "expires_in": 3600}"""));
+        smtp.Smtp(line => refuse && line.StartsWith("AUTH", StringComparison.Ordinal) ? $"535 5.7.3 Refused hush{issuer.Received.Count}" : null);
+        using var channel = Channel(OAuth);
+
+        Assert.Equal(DeliveryState.Delivered, (await channel.SendAsync(Failed)).State);
+        await channel.SendAsync(Failed);
+        channel.Clock.Advance(TimeSpan.FromMinutes(59));
+        refuse = true;
+        Assert.Equal("SMTP authentication failed: 535 5.7.3 Refused ***", (await channel.SendAsync(Failed)).Detail);
+        await channel.SendAsync(Failed);
+
+        Assert.Equal("grant_type=client_credentials&client_id=c&client_secret=hush&scope=s", issuer.Received.First());
+        Assert.Equal(
+            "1123".Select(n => "AUTH XOAUTH2 " + Convert.ToBase64String(Encoding.ASCII.GetBytes($"user=u\u0001auth=Bearer hush{n}\u0001\u0001"))),
+            smtp.Received.Where(line => line.StartsWith("AUTH", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_refused_OAuth_client_shows_only_error_codes_and_its_secret_is_not_printed()
+    {
+        issuer.Http(_ => ("401 No", """{"error": "invalid_client", "error_description": "hush", "error_codes": [7000215]}"""));
+        smtp.Smtp(_ => null);
+        using var channel = Channel(OAuth);
+        using var loading = new Loading().Config("single.conf").WithFile("a.conf", $"dcron.alerts {{ {OAuth} }}");
+
+        Assert.Contains("HTTP 401 invalid_client (AADSTS7000215)", (await channel.SendAsync(Failed)).Detail);
+        Assert.DoesNotContain("hush", loading.Load().Printed);
+    }
+
+    private TestChannel Channel(string keys) => new(
+        $$"""dcron.alerts { smtp { host = "127.0.0.1", port = {{smtp.Port}}, security = none, from = "d@example.org" }, email.to = ["ops@example.org"] }""",
+        $"dcron.alerts {{ {keys} }}");
+}

@@ -1,0 +1,26 @@
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Audit;
+using Dcron.Core.Identity;
+
+namespace Dcron.Application.Tests.Audit;
+
+public sealed class AuditObserverSpec
+{
+    [Fact]
+    public async Task Lets_a_cluster_be_mended_and_nothing_else_while_the_audit_is_out_of_reach()
+    {
+        var (client, audit) = (new FakeClient(), new FakeAudit { IsDown = true });
+        using var access = new CallerContext(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));
+
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => AskAsync("node.drain"));
+        Assert.True(await AskAsync("token.revoke"));
+        Assert.True(await AskAsync("backup.create"));
+        Assert.Equal("backup.create", audit.Noted?.Action);
+        Assert.True(await AskAsync("node.down"));
+        Assert.Equal("node.down", audit.Noted?.Action);
+
+        Task<bool> AskAsync(string action) =>
+            access.ChangeAsync(Right.Administer, new Change(action, "node/b"), () => Task.FromResult(true), TestContext.Current.CancellationToken);
+    }
+}

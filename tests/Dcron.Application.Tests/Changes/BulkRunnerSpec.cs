@@ -1,0 +1,52 @@
+using Dcron.Application.Changes;
+
+namespace Dcron.Application.Tests.Changes;
+
+public sealed class BulkRunnerSpec
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(256)]
+    public async Task Takes_steps_in_order_and_no_more_at_a_time_than_asked(int atATime)
+    {
+        var (answer, begun) = (new TaskCompletionSource(), new List<int>());
+
+        var running = BulkRunner.RunAsync(1000, atATime, step =>
+        {
+            begun.Add(step);
+            return answer.Task;
+        });
+
+        Assert.Equal(atATime, begun.Count);
+        answer.SetResult();
+        await running;
+        Assert.Equal(Enumerable.Range(0, 1000), begun);
+    }
+
+    [Theory]
+    [InlineData(100, 384)]
+    [InlineData(1 << 20, 32)]
+    public async Task Sends_a_wave_at_once_and_reads_no_further_than_the_second(int bytes, int wave)
+    {
+        var (waves, answer, sent) = (new BulkRunner(), new TaskCompletionSource(), 0);
+        for (var read = 1; read < 2 * wave; read++)
+        {
+            await waves.AddAsync(PutAsync, bytes);
+            Assert.Equal(read < wave ? 0 : wave, sent);
+        }
+
+        var room = waves.AddAsync(PutAsync, bytes).AsTask();
+        Assert.False(room.IsCompleted);
+        answer.SetResult();
+        await room;
+        await waves.AddAsync(PutAsync, bytes);
+        await waves.FinishAsync();
+        Assert.Equal((2 * wave) + 1, sent);
+
+        Task PutAsync()
+        {
+            sent++;
+            return answer.Task;
+        }
+    }
+}

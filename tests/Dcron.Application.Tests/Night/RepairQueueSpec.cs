@@ -1,0 +1,100 @@
+using Dcron.Actors.Protocol;
+using Dcron.Application.Night;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using static Dcron.Core.Primitives.Outcome;
+
+namespace Dcron.Application.Tests.Night;
+
+/// <summary>A chain of two that failed at 01:00, 02:00 and 03:00.</summary>
+public sealed class RepairQueueSpec
+{
+    private readonly PastNight night = PastNight.New().Job("head", "0 1,2,3 * * *", overlap: "skip").Job("tail", "after head");
+
+    public RepairQueueSpec()
+    {
+        for (var hour = 1; hour <= 3; hour++) night.Ended("head", Failed, hour: hour).Broken("tail", by: "head", hour);
+    }
+
+    private string Started => string.Join(' ', night.Sent.Cast<JobCommand.Run>().Select(run => $"{run.Job}{run.InPlaceOf!.Value.Due.Hour}"));
+
+    [Fact]
+    public async Task Each_due_time_starts_when_the_last_step_of_the_one_before_has_ended()
+    {
+        var results = await RepairAsync("head", 3, 1, 2);
+        Assert.Equal([(1, false), (2, true), (3, true)], results.Select(one => (one.Execution!.Value.Due.Hour, one.IsQueued)));
+        await AssertStartedAsync("head1");
+
+        night.Finished(results[0].Execution!.Value, Succeeded);
+        await AssertStartedAsync("head1");
+
+        night.Finished(PastNight.Id("tail", 1), Succeeded);
+        await AssertStartedAsync("head1 head2");
+
+        night.Finished(results[1].Execution!.Value, Failed);
+        await AssertStartedAsync("head1 head2 head3");
+    }
+
+    [Fact]
+    public async Task Other_workflows_do_not_wait_and_a_second_request_is_not_queued_twice()
+    {
+        night.Job("other").Ended("other", Failed);
+        await RepairAsync("head", 1, 2);
+
+        Assert.Equal(["it is already queued", null], (await RepairAsync("head", 2, 3)).Select(one => one.Refusal));
+        await RepairAsync("other", 3);
+        await AssertStartedAsync("head1 other3");
+    }
+
+    [Fact]
+    public async Task A_due_time_that_somebody_has_rerun_in_the_meantime_is_dropped()
+    {
+        var results = await RepairAsync("head", 1, 2, 3);
+        night.Finished(results[0].Execution!.Value, Failed).Finished(PastNight.Id("head", 2) with { Suffix = "m1" }, Failed);
+
+        await night.Queue.AdvanceAsync(default);
+        await AssertStartedAsync("head1 head3");
+    }
+
+    [Fact]
+    public async Task The_queue_outlasts_a_failover()
+    {
+        night.Finished((await RepairAsync("head", 1, 2))[0].Execution!.Value, Failed).IsUnavailable = true;
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => night.Queue.AdvanceAsync(default));
+
+        night.IsUnavailable = false;
+        await AssertStartedAsync("head1 head2");
+    }
+
+    [Theory]
+    [InlineData(true, "the job was paused or deleted")]
+    [InlineData(false, "this node is stopping")]
+    public async Task A_pause_or_a_stopping_node_cancels_the_rest_and_logs_each(bool pause, string reason)
+    {
+        await RepairAsync("head", 1, 2, 3);
+
+        if (pause) await night.Paused("head").Queue.AdvanceAsync(default);
+        else night.Queue.Dispose();
+
+        Assert.False(night.Queue.Contains(PastNight.Id("head", 2)));
+        Assert.Equal([.. new[] { 2, 3 }.Select(hour => $"Cancelled the queued rerun of {PastNight.Id("head", hour)}: {reason}")], night.Logged[1..]);
+    }
+
+    [Fact]
+    public async Task A_stopping_node_queues_nothing()
+    {
+        night.Queue.Dispose();
+
+        var results = await RepairAsync("head", 1, 2);
+
+        Assert.Equal([null, "this node is stopping; try again on another node"], results.Select(one => one.Refusal));
+    }
+
+    private Task<List<Rerun>> RepairAsync(string job, params int[] hours) => night.Repair.RunAsync(hours.Select(hour => PastNight.Id(job, hour)), "", default);
+
+    private async Task AssertStartedAsync(string started)
+    {
+        await night.Queue.AdvanceAsync(default);
+        Assert.Equal(started, Started);
+    }
+}

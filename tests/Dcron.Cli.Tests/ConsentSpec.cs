@@ -1,0 +1,38 @@
+using Dcron.Cli.Output;
+
+namespace Dcron.Cli.Tests;
+
+public sealed class ConsentSpec
+{
+    private static readonly Func<Terminal, Terminal> Person = terminal => terminal with { CanAsk = true };
+
+    [Theory]
+    [InlineData("y\n", 0)]
+    [InlineData("YES\n", 0)]
+    [InlineData("\n", 1)]
+    [InlineData("no\n", 1)]
+    [InlineData("", 1)]
+    public async Task Asks_a_person_before_it_destroys(string answer, int exitCode)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
+
+        var run = await server.RunAsync(answer, ["job", "delete", "a", "b"], Person);
+
+        Assert.StartsWith("Delete 2 jobs: a, b? [y/N]", run.Error);
+        Assert.Equal((exitCode, exitCode == 0 ? 2 : 0), (run.ExitCode, server.Requests.Count));
+    }
+
+    [Theory]
+    [InlineData("job delete a")]
+    [InlineData("calendar delete a")]
+    [InlineData("execution kill a.20261124T030000Z")]
+    public async Task Asks_nothing_when_told_so_or_when_a_script_has_named_the_thing(string call)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
+
+        var person = await server.RunAsync("", [.. call.Split(' '), "--yes"], Person);
+        var script = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal((0, "", 0, ""), (person.ExitCode, person.Error, script.ExitCode, script.Error));
+    }
+}

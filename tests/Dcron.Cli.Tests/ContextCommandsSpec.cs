@@ -1,0 +1,85 @@
+namespace Dcron.Cli.Tests;
+
+public sealed class ContextCommandsSpec : IDisposable
+{
+    private const string Empty = """{"items":[],"next":null}""";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-context-").FullName;
+
+    private string File => Path.Combine(folder, "dcron", "contexts.json");
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    [Fact]
+    public async Task Talks_to_the_cluster_in_use_unless_told_otherwise()
+    {
+        await using var production = await FakeServer.StartAsync(_ => (200, Empty));
+        await using var staging = await FakeServer.StartAsync(_ => (200, Empty));
+        Assert.Equal("added production (current context)\n", (await RunAsync("context", "add", "production", production.Url)).Out);
+        Assert.Equal("added staging; switch to it with 'dcron context use staging'\n", (await RunAsync("context", "add", "staging", staging.Url)).Out);
+
+        await RunAsync("job", "list");
+        await RunAsync("job", "list", "--context", "staging");
+        await RunAsync("job", "list", "--endpoint", staging.Url);
+        Assert.Equal((1, 2), (production.Requests.Count, staging.Requests.Count));
+        await RunAsync("context", "use", "staging");
+        await RunAsync("job", "list");
+
+        Assert.Equal(3, staging.Requests.Count);
+        Assert.Equal($"USED  NAME        ENDPOINT\n-     production  {production.Url}\n*     staging     {staging.Url}\n", (await RunAsync("context", "list")).Out);
+    }
+
+    [Fact]
+    public async Task Gives_a_proxy_the_token_or_the_password_that_it_asks_for_and_shows_neither()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
+        var token = Path.Combine(folder, "token");
+        await System.IO.File.WriteAllTextAsync(token, "s3cret\n");
+
+        await RunAsync("context", "add", "a", server.Url, "--token-file", token);
+        await RunAsync("job", "list");
+        Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
+        Assert.Equal($$"""[{"name":"a","endpoint":"{{server.Url}}","inUse":true,"hasToken":true}]""", (await RunAsync("context", "list", "-o", "json")).Out.TrimEnd());
+
+        await RunAsync("job", "list", "--endpoint", server.Url.Replace("://", "://me:p%40ss@", StringComparison.Ordinal));
+        Assert.Equal("Basic bWU6cEBzcw==", server.Headers["Authorization"]);
+        Assert.DoesNotContain("p%40ss", (await RunAsync("job", "list", "--endpoint", "http://me:p%40ss@127.0.0.1:1")).Error);
+    }
+
+    [Fact]
+    public async Task Forgets_a_name_and_keeps_what_a_later_release_wrote()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(File)!);
+        await System.IO.File.WriteAllTextAsync(File, """{"current":"a","contexts":{"a":{"endpoint":"http://a:1"},"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""");
+
+        Assert.Equal("removed a\n", (await RunAsync("context", "remove", "a")).Out);
+
+        Assert.Equal("""{"contexts":{"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""", string.Concat((await System.IO.File.ReadAllTextAsync(File)).Where(c => !char.IsWhiteSpace(c))));
+        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(File));
+    }
+
+    [Theory]
+    [InlineData("context use gone", "Context 'gone' not found. Add it with 'dcron context add gone URL'.")]
+    [InlineData("context add a localhost:8080", "the address 'localhost:8080' is not a valid node URL")]
+    [InlineData("context add a/b http://h:1", "'a/b' is not a valid context name")]
+    [InlineData("job list --context gone", "Context 'gone' not found")]
+    [InlineData("job list --context gone --endpoint http://127.0.0.1:1", "Context 'gone' not found")]
+    public async Task Refuses_what_cannot_be(string call, string why)
+    {
+        var run = await RunAsync(call.Split(' '));
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.StartsWith("dcron: " + why, Assert.Single(run.ErrorLines));
+    }
+
+    [Fact]
+    public async Task Says_that_its_file_is_damaged()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(File)!);
+        await System.IO.File.WriteAllTextAsync(File, "{");
+
+        Assert.Contains("is corrupt. Fix or delete it, or use --endpoint.", (await RunAsync("job", "list")).Error);
+    }
+
+    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.With(("XDG_CONFIG_HOME", folder)));
+}

@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Dcron.Core.Trust;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+
+namespace Dcron.Cli.Tests;
+
+public sealed class ContextEndpointsSpec : IDisposable
+{
+    private const string Empty = """{"items":[],"next":null}""";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-context-").FullName;
+    private readonly string dead = $"http://127.0.0.1:{FreePorts.Next()}";
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    [Fact]
+    public async Task Fails_over_to_the_next_endpoint_with_token_path_and_body()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"a.20261124T070000Z.m1"}"""));
+        await AddAsync("s3cret", dead, server.Url + "/dcron");
+
+        var run = await RunAsync("job", "run", "a", "--force");
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Equal(("POST /dcron/api/jobs/a/run", """{"force":true}"""), Assert.Single(server.Requests));
+        Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
+        Assert.Contains($"{dead} {server.Url}/dcron", (await RunAsync("context", "list")).Out);
+    }
+
+    [Fact]
+    public async Task Never_repeats_a_request_that_an_endpoint_has_received()
+    {
+        await using var first = await FakeServer.StartAsync(_ => (503, "{}"));
+        await using var second = await FakeServer.StartAsync(_ => (202, "{}"));
+        await AddAsync("s3cret", first.Url, second.Url);
+
+        Assert.Equal(3, (await RunAsync("job", "run", "a")).ExitCode);
+
+        Assert.Empty(second.Requests);
+    }
+
+    [Fact]
+    public async Task Names_every_endpoint_when_none_answers()
+    {
+        var other = $"http://127.0.0.1:{FreePorts.Next()}";
+        await AddAsync("s3cret", dead, other);
+
+        var run = await RunAsync("job", "list");
+
+        Assert.Equal(3, run.ExitCode);
+        Assert.Contains($"{other} cannot be reached: the connection was refused. Also tried: {dead}.", run.Error);
+    }
+
+    [Fact]
+    public async Task Ignores_the_list_after_an_older_release_has_changed_the_address()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
+        var (file, moved) = (Path.Combine(folder, "dcron", "contexts.json"), $"http://127.0.0.1:{FreePorts.Next()}");
+        await AddAsync("s3cret", dead, server.Url);
+        var text = await File.ReadAllTextAsync(file);
+        await File.WriteAllTextAsync(file, text.Replace($"\"endpoint\": \"{dead}\"", $"\"endpoint\": \"{moved}\"", StringComparison.Ordinal));
+
+        Assert.Contains($"{moved} cannot be reached", (await RunAsync("job", "list")).Error);
+        Assert.Empty(server.Requests);
+    }
+
+    [Fact]
+    public async Task Sends_the_token_of_a_named_context_to_another_address()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
+        await AddAsync("s3cret", dead);
+
+        await RunAsync("job", "list", "--endpoint", server.Url);
+        Assert.DoesNotContain("Authorization", server.Headers.Keys);
+        await RunAsync("job", "list", "--endpoint", server.Url, "--context", "c");
+
+        Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Sends_the_token_in_use_to_any_node_of_its_cluster_and_to_no_other_server(bool sameCluster)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        var (ours, foreign, received) = (CertificateAuthority.Create("Ours", now), CertificateAuthority.Create("Foreign", now), new ConcurrentQueue<string>());
+        using var certificate = Pem.WithKey((sameCluster ? ours : foreign)
+            .IssuePem(new NodeIdentity("c1", "n2", ["api"]), [], now, CertificateAuthority.Lifetime));
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate)));
+        await using var server = builder.Build();
+        server.Run(http =>
+        {
+            received.Enqueue(http.Request.Headers.Authorization.ToString());
+            return http.Response.WriteAsync(Empty, http.RequestAborted);
+        });
+        await server.StartAsync();
+        var (token, authorities) = (Token.New("api", ours.Fingerprint).Text, Path.Combine(folder, "ca.pem"));
+        await AddAsync(token, dead);
+        // The other server is trusted too, but not with this token.
+        await File.WriteAllTextAsync(authorities, Pem.Of([foreign.Certificate]));
+        var variables = CliRun.With(("XDG_CONFIG_HOME", folder), ("DCRON_CA_FILE", authorities));
+
+        var run = await CliRun.OfAsync(
+            ["job", "list", "--endpoint", server.Urls.First()], change: terminal => variables(terminal) with { Clock = TimeProvider.System });
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Equal(sameCluster ? "Bearer " + token : "", Assert.Single(received));
+    }
+
+    [Theory]
+    [InlineData("context add")]
+    [InlineData("node show")]
+    [InlineData("job show")]
+    public async Task Help_names_an_argument_and_not_its_completions(string command)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[{"name":"existing"}],"next":null}"""));
+        await RunAsync("context", "add", "existing", server.Url);
+
+        Assert.DoesNotContain("existing", (await RunAsync([.. command.Split(' '), "--help"])).Out);
+    }
+
+    private async Task AddAsync(string token, params string[] endpoints) => Assert.Equal(0, (await CliRun.OfAsync(
+        ["context", "add", "c", .. endpoints, "--token-file", "-"], token, change: CliRun.With(("XDG_CONFIG_HOME", folder)))).ExitCode);
+
+    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.With(("XDG_CONFIG_HOME", folder)));
+}

@@ -1,0 +1,300 @@
+using System.Text.Json;
+
+namespace Dcron.Cli.Tests;
+
+public sealed class CrontabCommandsSpec
+{
+    private const string Good = "SHELL=/bin/bash\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
+    private const string Bad = "17 * * * * root a\n61 * * * * root b\nnonsense\n@daily root c\n";
+
+    [Fact]
+    public async Task Imports_every_line_and_counts()
+    {
+        await using var server = await WithoutJobsAsync();
+
+        var run = await server.RunAsync(
+            "MAILTO=ops@example.org\n" + Good, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
+
+        Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
+        Assert.StartsWith("standard input: line 1: job output will not be mailed", run.ErrorLines[0]);
+        Assert.Equal("If this crontab is still installed, remove the imported lines from it, or cron will run them too.", Assert.Single(run.ErrorLines[1..]));
+        Assert.All(Writes(server), request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
+        var job = JsonElement.Parse(server.Requests.Single(request => request.Body.Contains("run-parts")).Body);
+        Assert.Equal("17 * * * *", job.GetProperty("schedule").GetString());
+        Assert.Equal("Europe/Berlin", job.GetProperty("timezone").GetString());
+        Assert.Equal("root", job.GetProperty("work").GetProperty("user").GetString());
+        Assert.Equal("ops@example.org", job.GetProperty("owner").GetProperty("email").GetString());
+    }
+
+    [Fact]
+    public async Task Sends_the_same_documents_when_the_file_is_imported_again()
+    {
+        await using var server = await WithoutJobsAsync(200, """{"change":"none"}""");
+
+        await server.RunAsync(Good, ["crontab", "import", "--system", "-"]);
+        var first = server.Requests.Order().ToArray();
+        server.Requests.Clear();
+        var run = await server.RunAsync(Good, ["crontab", "import", "--system", "-"]);
+
+        Assert.Equal(first, server.Requests.Order());
+        Assert.Equal(("0 created, 0 updated, 2 unchanged\n", ""), (run.Out, run.Error));
+    }
+
+    [Fact]
+    public async Task Imports_nothing_from_a_file_with_bad_lines_and_lists_each()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (201, "{}"));
+
+        var run = await server.RunAsync(Bad, ["crontab", "import", "--system", "-"]);
+
+        Assert.Equal((2, ""), (run.ExitCode, run.Out));
+        Assert.Equal(
+            "dcron: standard input: 2 lines cannot be imported. No jobs were imported. Use --keep-going to import the valid lines.", run.ErrorLines[0]);
+        Assert.Contains(run.ErrorLines, line => line.StartsWith("  line 2: ", StringComparison.Ordinal));
+        Assert.Contains(run.ErrorLines, line => line.StartsWith("  line 3: ", StringComparison.Ordinal));
+        Assert.Empty(server.Requests);
+    }
+
+    [Fact]
+    public async Task Imports_the_good_lines_when_told_to_keep_going()
+    {
+        await using var server = await WithoutJobsAsync();
+
+        var run = await server.RunAsync(Bad, ["crontab", "import", "--system", "-", "--keep-going", "-o", "json"]);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains("standard input: not imported: line 3: ", run.Error);
+        var report = JsonElement.Parse(run.Out);
+        Assert.Equal(2, report.GetProperty("created").GetInt32());
+        Assert.Equal([2, 3], report.GetProperty("notes").EnumerateArray().Select(note => note.GetProperty("line").GetInt32()).Distinct());
+    }
+
+    [Fact]
+    public async Task Refuses_a_line_that_the_server_would_refuse_before_anything_is_sent()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (201, "{}"));
+
+        var run = await server.RunAsync("@daily a\n@daily echo " + new string('x', 70_000) + "\n", ["crontab", "import", "-"]);
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("line 2: work.command: must not be longer than 65536 bytes", run.Error);
+        Assert.Empty(server.Requests);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("# nothing yet\nPATH=/bin\n")]
+    public async Task Says_that_there_is_nothing_to_import(string text)
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", "-", "--timezone", "UTC"], text, "http://127.0.0.1:1");
+
+        Assert.Equal((2, "dcron: standard input contains no jobs to import.\n"), (run.ExitCode, run.Error));
+    }
+
+    [Fact]
+    public async Task Finds_out_that_lines_name_an_account_and_says_so()
+    {
+        await using var server = await WithoutJobsAsync();
+
+        var run = await server.RunAsync(Good, ["crontab", "import", "-"]);
+
+        Assert.Contains("Read as a system crontab: each command runs as the user specified on its line.", run.ErrorLines);
+        Assert.Contains(server.Requests, request => request.Body.Contains("\"user\":\"www-data\"", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Asks_where_a_line_can_be_read_in_both_ways()
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", "-"], "0 4 * * * myapp /srv/run.sh\n");
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("--system=false if none does", run.Error);
+
+        var told = await CliRun.OfAsync(["crontab", "import", "-", "--dry-run", "--system=false"], "0 4 * * * myapp /srv/run.sh\n");
+        Assert.Equal(0, told.ExitCode);
+        Assert.Contains("myapp /srv/run.sh", told.Out);
+        Assert.Contains("run as the executor node's user, in that user's home directory", told.Error);
+    }
+
+    [Theory]
+    [InlineData("--system")]
+    [InlineData("--timezone=UTC")]
+    public async Task Refuses_six_time_fields_before_an_account(string option)
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
+
+        Assert.Equal((2, ""), (run.ExitCode, run.Out));
+        Assert.Contains("line 1: '*' is in the user column", run.Error);
+        Assert.DoesNotContain("has the schedule", run.Error);
+    }
+
+    [Fact]
+    public async Task Lists_some_errors_of_a_file_that_is_no_crontab()
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", "-"], string.Concat(Enumerable.Repeat("Nov 24 07:00:00 host sshd[1]: " + new string('x', 5000) + "\n", 1000)));
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("1000 lines cannot be imported", run.Error);
+        Assert.Contains("and 980 more; is this a crontab?", run.Error);
+        Assert.True(run.Error.Length < 20_000);
+    }
+
+    [Fact]
+    public async Task Shows_what_it_would_do_without_a_server()
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", "--dry-run", "--system", "-"], Good, "http://127.0.0.1:1");
+
+        Assert.Equal(0, run.ExitCode);
+        var lines = run.Out.Split('\n');
+        Assert.Matches("^LINE +NAME +SCHEDULE +ZONE +NEXT DUE +USER +COMMAND$", lines[0]);
+        Assert.Matches(@"^2 +\S+ +17 \* \* \* \* +UTC +2026-11-24T07:17:00Z +root +run-parts /etc/cron\.hourly$", lines[1]);
+    }
+
+    [Fact]
+    public async Task Lists_the_lines_whose_jobs_the_server_refuses()
+    {
+        await using var server = await WithoutJobsAsync(409, """{"title":"Refused","detail":"A circle of jobs."}""");
+
+        var run = await server.RunAsync("@daily a\n", ["crontab", "import", "-"]);
+
+        Assert.Equal((1, "0 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
+        Assert.Matches("line 1: job '.+': A circle of jobs \\(409\\)", run.Error);
+    }
+
+    [Fact]
+    public async Task Ends_with_3_when_there_is_no_scheduler()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (503, """{"title":"No scheduler","detail":"No scheduler answers."}"""));
+
+        var run = await server.RunAsync("@daily a\n", ["crontab", "import", "-"]);
+
+        Assert.Equal((3, "dcron: No scheduler answers (503)\n"), (run.ExitCode, run.Error));
+    }
+
+    [Theory]
+    [InlineData("--prefix", "Upper")]
+    [InlineData("--timezone", "Middle/Earth")]
+    public async Task Refuses_an_option_that_cannot_be_used(string option, string value)
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", "-", option, value], "@daily a\n");
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains(value, Assert.Single(run.ErrorLines));
+        Assert.DoesNotContain("Parameter", run.Error);
+    }
+
+    [Fact]
+    public async Task Exports_what_can_be_a_crontab_and_says_what_cannot()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200,
+            """
+            {"items":[{"name":"a","schedule":"0 3 * * *","work":{"kind":"shell","command":"backup","user":"root"},"revision":1,"next":[]},
+                      {"name":"b","schedule":"@daily","work":{"kind":"noop"}},
+                      {"name":"c","schedule":"@daily","work":{"kind":"quantum"}},
+                      {"name":"d","schedule":"@daily","work":{"kind":"shell","command":"late","user":"root"},"paused":{"at":"2026-11-24T07:00:00Z"}}],"next":null}
+            """));
+
+        var run = await server.RunAsync("crontab", "export", "--system");
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains("\n0 3 * * * root backup\n", run.Out);
+        Assert.Contains("# b was not exported", run.Out);
+        Assert.Contains("error: b appears only as a comment", run.Error);
+        Assert.Contains("error: c was skipped", run.Error);
+        Assert.Contains("\n#@daily root late\n", run.Out);
+    }
+
+    [Fact]
+    public async Task Sends_thousands_of_jobs()
+    {
+        await using var server = await WithoutJobsAsync();
+        var crontab = string.Concat(Enumerable.Range(0, 3000).Select(i => $"{i % 60} {i % 24} * * * echo {i}\n"));
+
+        var run = await server.RunAsync(crontab, ["crontab", "import", "-"]);
+
+        Assert.Equal((0, "3000 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
+        Assert.Equal(3000, Writes(server).Select(request => request.Request).Distinct().Count());
+        Assert.Equal(3002, server.Requests.Count);
+    }
+
+    [Fact]
+    public async Task Merges_again_when_the_job_changes_between_reading_and_writing()
+    {
+        var puts = 0;
+        await using var server = await FakeServer.StartAsync(request => request switch
+        {
+            "GET /api/jobs/a" => (200, Job(puts == 0 ? "" : ""","timeout":"5m" """)),
+            "PUT /api/jobs/a" => ++puts == 1 ? (412, "{}") : (200, """{"change":"updated"}"""),
+            _ => Read(request),
+        });
+        server.Tag = "\"7-a\"";
+
+        var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
+
+        Assert.Equal((0, "0 created, 1 updated, 0 unchanged\n", "\"7-a\""), (run.ExitCode, run.Out, server.Headers["If-Match"]));
+        var stored = JsonElement.Parse(Writes(server).Last().Body);
+        Assert.Equal(("@hourly", "5m"), (stored.GetProperty("schedule").GetString(), stored.GetProperty("timeout").GetString()));
+    }
+
+    [Fact]
+    public async Task Does_not_prune_a_job_that_loses_its_source_at_the_last_moment()
+    {
+        var tracked = Job(""","labels":{"crontab-source":"app"},"foreign":{"crontab":"{\"job\":\"a\"}"}""");
+        string? condition = null;
+        FakeServer? started = null;
+        await using var server = started = await FakeServer.StartAsync(request =>
+        {
+            if (request == "DELETE /api/jobs/a") condition = started!.Headers["If-Match"];
+            return request switch
+            {
+                "GET /api/jobs/a" => (200, condition is null ? tracked : Job("")),
+                "DELETE /api/jobs/a" => (412, "{}"),
+                "GET /api/whoami" => Read(request),
+                _ => (200, $$"""{"items":[{{tracked}}]}"""),
+            };
+        });
+        server.Tag = "\"7-a\"";
+
+        var run = await server.RunAsync("", ["crontab", "import", "-", "--source", "app", "--prune", "--yes"]);
+
+        Assert.Equal((0, "0 created, 0 updated, 0 unchanged, 0 deleted\n", "\"7-a\""), (run.ExitCode, run.Out, condition));
+        Assert.Single(Writes(server));
+    }
+
+    [Fact]
+    public async Task Does_not_overwrite_a_job_with_fields_of_a_newer_release()
+    {
+        await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs/a" ? (200, Job(""","quantum":true""")) : Read(request));
+
+        var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("cannot read and would lose: quantum", run.Error);
+        Assert.Empty(Writes(server));
+    }
+
+    [Theory]
+    [InlineData("- --prune", "--prune requires --source NAME for standard input")]
+    [InlineData("- --adopt", "--adopt requires --source NAME")]
+    [InlineData("a b --source app", "--source names one file or directory")]
+    [InlineData("- --source --prune", "--source")]
+    [InlineData("- --tag dc", "must have the form NAME=VALUE")]
+    [InlineData("- --tag dc=eu --tag dc=us", "sets 'dc' more than once")]
+    public async Task Refuses_options_that_do_not_fit(string arguments, string message)
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", .. arguments.Split(' ')], "@daily a\n", "http://127.0.0.1:1");
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains(message, Assert.Single(run.ErrorLines));
+    }
+
+    private static string Job(string members) => """{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"date"}""" + members + "}";
+
+    private static Task<FakeServer> WithoutJobsAsync(int status = 201, string body = """{"change":"created"}""") =>
+        FakeServer.StartAsync(request => request.StartsWith("GET ", StringComparison.Ordinal) ? Read(request) : (status, body));
+
+    private static (int, string) Read(string request) =>
+        request.StartsWith("GET /api/jobs/", StringComparison.Ordinal) ? (404, "{}") : (200, """{"items":[],"labels":{}}""");
+
+    private static IEnumerable<(string Request, string Body)> Writes(FakeServer server) =>
+        server.Requests.Where(request => !request.Request.StartsWith("GET ", StringComparison.Ordinal));
+}

@@ -1,0 +1,84 @@
+using Dcron.Cli.Output;
+
+namespace Dcron.Cli.Tests;
+
+public sealed class GridSpec
+{
+    [Fact]
+    public void Folds_the_last_column_between_words_on_a_terminal()
+    {
+        Assert.Equal(
+            """
+            Job   Reason
+            tick  one two three four
+                  five
+            夜間  x
+
+            """,
+            Print(26, "tick|one two three four five", "夜間|x"));
+    }
+
+    [Theory]
+    [InlineData("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
+    [InlineData("夜間夜間夜間夜間夜間夜間夜間夜間")]
+    [InlineData("\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00\ud83d\ude00")]
+    public void Breaks_a_word_that_is_longer_than_a_line(string word)
+    {
+        var lines = Print(26, "a|" + word).Split('\n')[1..^1];
+
+        Assert.All(lines, line => Assert.True(TextWidth.Of(line) <= 26, line));
+        Assert.Equal(word, string.Concat(lines.Select(line => line[5..])));
+    }
+
+    [Theory]
+    [InlineData(true, "Interface  Resource\napi        job/a\n")]
+    [InlineData(false, "DOOR  THING\napi   job/a\n")]
+    public void Keeps_the_released_headings_for_scripts_only(bool isTerminal, string expected)
+    {
+        var output = new StringWriter { NewLine = "\n" };
+        var grid = new Grid("Door", "Thing");
+        grid.Add("api", "job/a");
+
+        grid.Print(Terminal(output, 80) with { OutIsTerminal = isTerminal });
+
+        Assert.Equal(expected, output.ToString());
+    }
+
+    [Theory]
+    [InlineData(true, "node    n1\ndowned  n2\n")]
+    [InlineData(false, "node       n1\ntaken out  n2\n")]
+    public void A_detail_view_keeps_the_released_labels_for_scripts_only(bool isTerminal, string expected)
+    {
+        var output = new StringWriter { NewLine = "\n" };
+        var facts = new Facts();
+        facts.Add("node", "n1");
+        facts.Add("downed", piped: "taken out", "n2");
+
+        facts.Print(Terminal(output, 80) with { OutIsTerminal = isTerminal });
+
+        Assert.Equal(expected, output.ToString());
+    }
+
+    [Fact]
+    public void Colours_words_that_say_how_something_is()
+    {
+        var output = new StringWriter();
+        var grid = new Grid("Name", "Status");
+        grid.Add("a", "up");
+        grid.Print(Terminal(output, 80) with { HasColours = true });
+
+        Assert.Equal("\u001b[1mName\u001b[0m  \u001b[1mStatus\u001b[0m\na     \u001b[32mup\u001b[0m\n", output.ToString());
+    }
+
+    private static string Print(int width, params string[] rows)
+    {
+        var output = new StringWriter();
+        var grid = new Grid("Job", "Reason");
+        foreach (var row in rows) grid.Add(row.Split('|'));
+        grid.Print(Terminal(output, width));
+        return output.ToString();
+    }
+
+    private static Terminal Terminal(TextWriter output, int width) =>
+        new(() => Stream.Null, output, TextWriter.Null, OutIsTerminal: true, ErrorIsTerminal: true, _ => null, TimeProvider.System) { Size = () => (width, 24) };
+}

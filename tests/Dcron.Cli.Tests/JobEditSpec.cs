@@ -1,0 +1,70 @@
+namespace Dcron.Cli.Tests;
+
+public sealed class JobEditSpec
+{
+    private const string Job = """{"name":"backup","schedule":"@daily","work":{"kind":"noop"},"revision":3,"state":"active"}""";
+
+    [Fact]
+    public async Task Applies_what_the_editor_leaves_if_the_job_is_still_the_same()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Job));
+        server.Tag = "\"r3\"";
+
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/@daily/@hourly/")));
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        Assert.Equal(("PUT /api/jobs/backup", """{"name":"backup","schedule":"@hourly","work":{"kind":"noop"}}"""), server.Requests.Last());
+        Assert.Equal("\"r3\"", server.Headers["If-Match"]);
+    }
+
+    [Theory]
+    [InlineData("true")]
+    [InlineData("truncate -s 0")]
+    public async Task Changes_nothing_when_the_text_is_left_or_emptied(string editor)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Job));
+
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", editor)));
+
+        Assert.Equal((0, "nothing was changed\n"), (run.ExitCode, run.Error));
+        Assert.Single(server.Requests);
+    }
+
+    [Fact]
+    public async Task Keeps_the_text_when_it_is_refused()
+    {
+        await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Job) : (412, """{"detail":"The job was changed."}"""));
+
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/@daily/@hourly/")));
+
+        Assert.Equal((1, "dcron: The job was changed (412)"), (run.ExitCode, run.ErrorLines[0]));
+        var file = run.ErrorLines[1].Split(" -f ")[1];
+        Assert.Contains("@hourly", await File.ReadAllTextAsync(file));
+        Directory.Delete(Path.GetDirectoryName(file)!, recursive: true);
+    }
+
+    [Fact]
+    public async Task Opens_again_for_a_person_who_wants_to_mend_it()
+    {
+        var puts = 0;
+        await using var server = await FakeServer.StartAsync(request =>
+            request.StartsWith("GET", StringComparison.Ordinal) || ++puts > 1 ? (200, Job) : (400, """{"title":"No","errors":{"schedule":["is odd"]}}"""));
+
+        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => CliRun.With(("VISUAL", "sed -i s/@daily/@daily2/"))(terminal) with { CanAsk = true });
+
+        Assert.Equal((0, 2), (run.ExitCode, puts));
+        Assert.Equal("No (400)\n  schedule: is odd\nEdit again? [Y/n] ", run.Error);
+    }
+
+    [Fact]
+    public async Task Refuses_another_name()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Job));
+
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/backup/other/")));
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.StartsWith("dcron: Job 'backup' cannot be renamed", run.Error);
+        Directory.Delete(Path.GetDirectoryName(run.ErrorLines[1].Split(" -f ")[1])!, recursive: true);
+    }
+}

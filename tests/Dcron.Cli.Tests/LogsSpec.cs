@@ -1,0 +1,75 @@
+namespace Dcron.Cli.Tests;
+
+public sealed class LogsSpec
+{
+    private const string Armed = """{"id":"a.20261124T080000Z","due":"2026-11-24T08:00:00Z","attempts":[{"node":"n1","number":1,"state":"armed"}]}""";
+    private const string Skipped = """{"id":"a.20261124T070000Z","due":"2026-11-24T07:00:00Z","outcome":"Skipped"}""";
+
+    [Theory]
+    [InlineData("logs a", "06\n")]
+    [InlineData("logs a -f", "06\n")]
+    [InlineData("logs a --since 150m", "05\n06\n")]
+    [InlineData("logs a.20261124T040000Z", "04\n")]
+    [InlineData("job history a --since 90m -o name", "a.20261124T070000Z\na.20261124T060000Z\n")]
+    public async Task Selects_the_executions_that_have_run(string call, string output)
+    {
+        await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET /api/jobs/a/executions", StringComparison.Ordinal)
+            ? (200, $$"""{"items":[{{Armed}},{{Skipped}},{{Ran("06")}},{{Ran("05")}},{{Ran("04")}}]}""")
+            : (200, Ran(request[^7..^5])));
+
+        var run = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal((0, output), (run.ExitCode, run.Out));
+    }
+
+    [Fact]
+    public async Task Says_that_a_job_has_not_run()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, $$"""{"items":[{{Armed}}]}"""));
+
+        Assert.Equal(new CliRun(0, "", "Job 'a' has no recorded runs. Run 'dcron job why a' to see why.\n"), await server.RunAsync("logs", "a"));
+    }
+
+    [Theory]
+    [InlineData("queued")]
+    [InlineData("unplaced")]
+    [InlineData("waiting")]
+    public async Task Names_an_execution_that_is_waiting_to_start(string state)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, $$"""{"items":[{{Armed.Replace("armed", state, StringComparison.Ordinal)}}]}"""));
+
+        var run = await server.RunAsync("logs", "a");
+
+        Assert.Equal(new CliRun(0, "", "a.20261124T080000Z has not started yet. Run 'dcron job why a' to see what it is waiting for.\n"), run);
+    }
+
+    [Fact]
+    public async Task Gives_the_reason_for_a_failure_without_output()
+    {
+        const string failed = """
+            {"id":"a.20261124T060000Z","outcome":"Failed","attempts":[{"node":"n1","number":1,"outcome":"Failed","reason":"no secret 'db'","output":""}]}
+            """;
+        await using var server = await FakeServer.StartAsync(request =>
+            (200, request.StartsWith("GET /api/jobs/", StringComparison.Ordinal) ? $$"""{"items":[{{failed}}]}""" : failed));
+
+        var run = await server.RunAsync("logs", "a");
+
+        Assert.Equal(new CliRun(0, "", "==> a.20261124T060000Z (Failed) <==\nn1, attempt 1: no output recorded (Failed): no secret 'db'\n"), run);
+    }
+
+    [Fact]
+    public async Task Waits_for_the_first_run_when_following()
+    {
+        var answers = new Queue<string>([$$"""{"items":[{{Armed}}]}""", $$"""{"items":[{{Ran("08")}}]}""", Ran("08")]);
+        await using var server = await FakeServer.StartAsync(_ => (200, answers.Dequeue()));
+
+        var run = await server.RunAsync("", ["logs", "a", "-f"], terminal => terminal with { Clock = TimeProvider.System });
+
+        Assert.Equal((0, "08\n"), (run.ExitCode, run.Out));
+    }
+
+    private static string Ran(string hour) => $$"""
+        {"id":"a.20261124T{{hour}}0000Z","due":"2026-11-24T{{hour}}:00:00Z","outcome":"Failed",
+         "attempts":[{"node":"n1","number":1,"state":"ended","outcome":"Failed","startedAt":"2026-11-24T{{hour}}:00:00Z","output":"{{hour}}\n"}]}
+        """;
+}

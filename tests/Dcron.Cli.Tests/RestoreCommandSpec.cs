@@ -1,0 +1,44 @@
+namespace Dcron.Cli.Tests;
+
+public sealed class RestoreCommandSpec
+{
+    private const string Deleted = """
+        {"items":[{"name":"old","deletedAt":"2026-11-01T00:00:00Z","keptUntil":"2026-11-08T00:00:00Z","definition":{"schedule":"@daily"}},
+                  {"name":"new","deletedAt":"2026-11-07T00:00:00Z","keptUntil":"2026-11-14T00:00:00Z","definition":{"after":{"jobs":["a"]}}}],"next":null}
+        """;
+
+    [Fact]
+    public async Task Restores_the_jobs_that_are_named_or_those_deleted_since_a_time()
+    {
+        await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Deleted) : (201, """{"paused":{"reason":""}}"""));
+
+        var named = await server.RunAsync("job", "restore", "a", "b");
+        var since = await server.RunAsync("job", "restore", "--since", "2026-11-05T00:00:00Z");
+
+        Assert.Equal((0, "restored a, paused\nrestored b, paused\n"), (named.ExitCode, named.Out));
+        Assert.Equal((0, "restored new, paused\n"), (since.ExitCode, since.Out));
+        Assert.Equal(["POST /api/jobs/a/restore", "POST /api/jobs/b/restore", "POST /api/jobs/new/restore"], server.Requests.Select(r => r.Request).Where(r => r.StartsWith("POST", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Lists_what_can_be_restored()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Deleted));
+
+        var run = await server.RunAsync("job", "list", "--deleted");
+
+        Assert.Matches("old +2026-11-01T00:00:00Z +2026-11-08T00:00:00Z +@daily\nnew .* after a\n", run.Out);
+    }
+
+    [Theory]
+    [InlineData("job restore")]
+    [InlineData("job restore a --since 2h")]
+    [InlineData("job restore --since yesterday")]
+    public async Task Sends_nothing_when_the_call_is_wrong(string call)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, Deleted));
+
+        Assert.Equal(2, (await server.RunAsync(call.Split(' '))).ExitCode);
+        Assert.Empty(server.Requests);
+    }
+}

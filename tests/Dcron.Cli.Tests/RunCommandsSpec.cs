@@ -1,0 +1,148 @@
+namespace Dcron.Cli.Tests;
+
+public sealed class RunCommandsSpec
+{
+    [Theory]
+    [InlineData("job run backup", "")]
+    [InlineData("job run backup --force", """{"force":true}""")]
+    [InlineData("job run backup --in-place-of backup.20261124T030000Z", """{"inPlaceOf":"backup.20261124T030000Z"}""")]
+    [InlineData("job run backup --env A=b --env C=d=e --env F=", """{"environment":{"A":"b","C":"d=e","F":""}}""")]
+    [InlineData("job run backup -- --force -x", """{"arguments":["--force","-x"]}""")]
+    [InlineData("job run backup --env A=b --force -- y", """{"environment":{"A":"b"},"arguments":["y"],"force":true}""")]
+    [InlineData("job run backup --input day=2027-01-31 --input note=a=b", """{"inputs":{"day":"2027-01-31","note":"a=b"}}""")]
+    [InlineData("job run backup full -3 -- --wait -- -x", """{"arguments":["full","-3","--wait","--","-x"]}""")]
+    public async Task Runs_a_job_with_what_is_asked_for(string call, string body)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
+
+        var run = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal((0, "backup.20261124T070000Z.m1"), (run.ExitCode, run.Out.TrimEnd()));
+        Assert.Equal(("POST /api/jobs/backup/run", body), Assert.Single(server.Requests));
+    }
+
+    [Theory]
+    [InlineData("job run backup --wait", "Use 'dcron run', which has --wait")]
+    [InlineData("job run backup --dry-run -- --dry-run", "has no option '--dry-run' and passes it to the job")]
+    public async Task Warns_of_an_option_that_it_hands_to_the_job(string call, string told)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
+
+        var run = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains(told, run.Error);
+        Assert.Single(server.Requests);
+    }
+
+    [Theory]
+    [InlineData(" a b ")]
+    [InlineData(" a b \n")]
+    [InlineData("\uFEFF a b \r\n")]
+    public async Task Reads_an_input_from_a_file_without_its_line_end(string text)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
+
+        await server.RunAsync(text, ["job", "run", "backup", "--input", "day=1", "--input-file", "pin=-"]);
+
+        Assert.Equal(("POST /api/jobs/backup/run", """{"inputs":{"day":"1","pin":" a b "}}"""), Assert.Single(server.Requests));
+    }
+
+    [Theory]
+    [InlineData("job run backup --input day", "--input 'day' must have the form NAME=VALUE")]
+    [InlineData("job run backup --input-file pin", "--input-file 'pin' must have the form NAME=FILE")]
+    [InlineData("job run backup --input-file pin=no-such-file", "no-such-file does not exist")]
+    public async Task Starts_nothing_where_an_option_is_wrong(string call, string told)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
+
+        var run = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains(told, run.Error);
+        Assert.Empty(server.Requests);
+    }
+
+    [Fact]
+    public async Task Says_who_asks_by_the_name_of_the_account()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
+
+        await server.RunAsync("", ["job", "run", "backup"], CliRun.With(("USER", "ada")));
+
+        Assert.Equal("""{"by":"ada"}""", Assert.Single(server.Requests).Body);
+    }
+
+    [Fact]
+    public async Task Refuses_a_variable_without_a_value()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
+
+        var run = await server.RunAsync("job", "run", "backup", "--env", "A");
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("'A' must have the form NAME=VALUE", run.Error);
+        Assert.Empty(server.Requests);
+    }
+
+    [Theory]
+    [InlineData("""["n1","n2"]""", "killing backup.20261124T070000Z on n1, n2")]
+    [InlineData("""["n2"],"awaited":["n2"]""", "killing backup.20261124T070000Z on n2; n2 is away, so the kill takes effect there when it returns")]
+    [InlineData("[]", "killed backup.20261124T070000Z (not assigned to any node)")]
+    public async Task Kills_an_execution_and_says_where(string nodes, string said)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, $$"""{"executionId":"backup.20261124T070000Z","nodes":{{nodes}}}"""));
+
+        var run = await server.RunAsync("execution", "kill", "backup.20261124T070000Z", "--reason", "it hangs", "--by", "ada");
+
+        Assert.Equal((0, said), (run.ExitCode, run.Out.TrimEnd()));
+        Assert.Equal(("POST /api/executions/backup.20261124T070000Z/kill", """{"reason":"it hangs","by":"ada"}"""), Assert.Single(server.Requests));
+    }
+
+    [Theory]
+    [InlineData("", "  node n1 is away\n")]
+    [InlineData("killed by ada", "  killed by ada (pending: node n1 is away)\n")]
+    public async Task Lists_an_execution_with_the_reason_of_its_awaited_attempt(string reason, string shown)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, $$"""
+            {"items":[{"id":"backup.20261124T070000Z","reason":"{{reason}}","attempts":[
+                {"node":"n1","state":"running","awaitedUntil":"2026-11-24T07:01:00Z","reason":"node n1 is away"},
+                {"node":"n2","state":"running","reason":""}]}]}
+            """));
+
+        Assert.EndsWith(shown, (await server.RunAsync("execution", "list")).Out);
+    }
+
+    [Fact]
+    public async Task Follows_a_run_that_never_had_a_node_to_its_reason()
+    {
+        await using var server = await FakeServer.StartAsync(request => request.StartsWith("POST", StringComparison.Ordinal)
+            ? (202, """{"executionId":"backup.20261124T070000Z.m1"}""")
+            : request.Contains("/output", StringComparison.Ordinal) ? (404, "{}")
+            : (200, """{"id":"x","outcome":"Cancelled","reason":"killed by ada","attempts":[{"node":"","number":1,"state":"ended","outcome":"Cancelled","reason":"killed by ada"}]}"""));
+
+        var run = await server.RunAsync("job", "run", "backup", "--follow");
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("killed by ada", run.Error);
+    }
+
+    [Theory]
+    [InlineData("Succeeded", "", 0)]
+    [InlineData("Failed", "exit code 3", 1)]
+    public async Task Follows_a_run_to_its_end_and_ends_as_it_did(string outcome, string reason, int exitCode)
+    {
+        const string id = "backup.20261124T070000Z.m1";
+        await using var server = await FakeServer.StartAsync(request => request switch
+        {
+            "POST /api/jobs/backup/run" => (202, $$"""{"executionId":"{{id}}"}"""),
+            $"GET /api/executions/{id}/output?follow=true&node=n1&attempt=1" => (200, "event: output\nid: 6\ndata: {\"offset\":0,\"skipped\":0,\"text\":\"hello\\n\"}\n\nevent: end\ndata: {}\n\n"),
+            _ => (200, $$"""{"id":"{{id}}","outcome":"{{outcome}}","reason":"{{reason}}","attempts":[{"node":"n1","number":1,"state":"ended","startedAt":"2026-11-24T07:00:00Z","outcome":"{{outcome}}"}]}"""),
+        });
+
+        var run = await server.RunAsync("job", "run", "backup", "--follow");
+
+        Assert.Equal((exitCode, "hello\n"), (run.ExitCode, run.Out));
+        Assert.StartsWith($"{id}\nn1, attempt 1: {outcome}\n", run.Error);
+    }
+}

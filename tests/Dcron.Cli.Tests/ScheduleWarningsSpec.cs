@@ -1,0 +1,46 @@
+using Dcron.Application.Dkron;
+
+namespace Dcron.Cli.Tests;
+
+/// <summary>Commands warn about another scheduler's expression, and put a schedule in words on a terminal.</summary>
+public sealed class ScheduleWarningsSpec : ApiSpec
+{
+    private const string Document = """{"name":"a","schedule":"0 12 * * ? *","work":{"kind":"noop"}}""";
+
+    [Theory]
+    [InlineData("job create a --schedule '0 12 * * ? *' -- true")]
+    [InlineData("job apply -f -")]
+    [InlineData("job apply -f - --dry-run")]
+    [InlineData("preview '0 12 * * ? *'")]
+    public async Task Warns_on_standard_error(string line)
+    {
+        var run = await RunAsync(line, isTerminal: false);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches(@"Warning: .*schedule: '0 12 \* \* \? \*' looks like an AWS cron expression.* write '0 12 \* \* \*' \(every day at 12:00\)", run.Error);
+        Assert.DoesNotContain("every", run.Out);
+    }
+
+    [Theory]
+    [InlineData("job create a --schedule '0 3 * * 1-5' --timezone Asia/Tokyo -- true", "created a (on weekdays at 03:00, Asia/Tokyo)\n")]
+    [InlineData("job create a --after b -- true", "created a\n")]
+    [InlineData("job apply -f -", "created a (every hour at :12, UTC)\n")]
+    [InlineData("preview '@every 2w from 2027-01-08' -n 1", "2027-01-08T00:00:00Z\nSchedule: every 14 days from 8 January 2027 at 00:00, UTC\n")]
+    public async Task Puts_the_schedule_in_words_on_a_terminal(string line, string expected)
+    {
+        var run = await RunAsync(line, isTerminal: true);
+
+        Assert.StartsWith(expected, run.Out + run.Error);
+    }
+
+    [Fact]
+    public async Task Previews_a_hashed_range_with_the_words_of_its_due_times()
+    {
+        var run = await RunAsync("preview 'H(0-59) H(0-23) * * *' -n 1", isTerminal: true);
+
+        Assert.Equal($"Schedule: every day at {run.Out[11..16]}, UTC\n", run.Error);
+    }
+
+    private Task<CliRun> RunAsync(string line, bool isTerminal) => CliRun.OfAsync(
+        [.. ShellWords.Split(line, out _)], Document, Host.Http.BaseAddress!.ToString(), terminal => terminal with { OutIsTerminal = isTerminal });
+}

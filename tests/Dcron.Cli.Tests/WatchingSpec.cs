@@ -1,0 +1,68 @@
+namespace Dcron.Cli.Tests;
+
+public sealed class WatchingSpec
+{
+    private const string Id = "backup.20261124T020000Z";
+
+    [Fact]
+    public async Task Prints_what_has_changed_until_there_is_no_more_to_see()
+    {
+        var looks = 0;
+        await using var server = await FakeServer.StartAsync(_ => (200, ++looks switch
+        {
+            1 or 2 => $$"""{"id":"{{Id}}","outcome":null}""",
+            _ => $$"""{"id":"{{Id}}","outcome":"Succeeded"}""",
+        }));
+
+        var run = await server.RunAsync("", ["execution", "show", Id, "--watch", "-o", "json"], terminal => terminal with { Clock = new HastyClock() });
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Equal([$$"""{"id":"{{Id}}","outcome":null}""", $$"""{"id":"{{Id}}","outcome":"Succeeded"}"""], run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    // A takeover, or a node that restarts: what was followed before goes on.
+    [Fact]
+    public async Task Goes_on_when_nobody_answers_for_a_while_and_says_so_once()
+    {
+        var looks = 0;
+        await using var server = await FakeServer.StartAsync(_ => ++looks switch
+        {
+            1 => (200, $$"""{"id":"{{Id}}","outcome":null}"""),
+            < 5 => (503, """{"title":"No scheduler","detail":"No scheduler answers."}"""),
+            _ => (200, $$"""{"id":"{{Id}}","outcome":"Succeeded"}"""),
+        });
+
+        var run = await server.RunAsync("", ["execution", "show", Id, "--watch", "-o", "name"], terminal => terminal with { Clock = new HastyClock() });
+
+        Assert.Equal((0, 5), (run.ExitCode, looks));
+        Assert.Single(run.ErrorLines);
+    }
+
+    [Fact]
+    public async Task Ends_where_nobody_has_answered_at_all()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (503, """{"title":"No scheduler","detail":"No scheduler answers."}"""));
+
+        Assert.Equal(3, (await server.RunAsync("execution", "show", Id, "--watch")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Draws_over_what_a_terminal_shows_and_cuts_what_does_not_fit()
+    {
+        var looks = 0;
+        await using var server = await FakeServer.StartAsync(_ => ++looks > 2 ? (500, "{}") : (200, """{"items":[{"name":"a"},{"name":"b"},{"name":"c"},{"name":"d"}],"next":null}"""));
+
+        var run = await server.RunAsync("", ["job", "list", "--watch"], terminal => terminal with { Clock = new HastyClock(), OutIsTerminal = true, Size = () => (80, 6) });
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Equal(4, run.Out.Split("\u001b[H").Length);
+        Assert.Contains("more lines\u001b[K\n\u001b[J", run.Out);
+    }
+
+    /// <summary>All that it is asked to wait for is over at once.</summary>
+    private sealed class HastyClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            System.CreateTimer(callback, state, dueTime == Timeout.InfiniteTimeSpan ? dueTime : TimeSpan.Zero, period);
+    }
+}

@@ -1,0 +1,68 @@
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Errors;
+
+namespace Dcron.Contracts.Tests;
+
+/// <summary>What a program sees of the client. The specs of the command line cover its requests.</summary>
+public sealed class DcronApiClientSpec
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Keeps_unknown_members_and_reads_missing_ones_as_empty()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, """{"name":"a","revision":3,"paused":{"reason":"disk","novelty":[1]}}"""));
+        using var client = new DcronApiClient(new Uri(server.Url), "secret");
+
+        var job = await client.GetJobAsync("a", Cancel);
+
+        Assert.Equal(("a", 3, "disk", "", 0), (job.Value.Name, job.Value.Revision, job.Value.Paused?.Reason, job.Value.State, job.Value.Warnings.Count));
+        Assert.Equal("[1]", job.Json.GetProperty("paused").GetProperty("novelty").GetRawText());
+        Assert.Equal("Bearer secret", server.Headers["Authorization"]);
+    }
+
+    [Theory]
+    [InlineData("münchen")]
+    [InlineData("a\r\nX-Other: b")]
+    public async Task Refuses_an_idempotency_key_that_is_no_header_value(string key)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, "{}"));
+        using var client = new DcronApiClient(new Uri(server.Url));
+
+        var thrown = await Assert.ThrowsAsync<DcronApiException>(() => client.RunJobAsync("a", new RunRequest { IdempotencyKey = key }, Cancel));
+
+        Assert.Equal((ApiError.Refused, null), (thrown.Error, thrown.Status));
+    }
+
+    [Theory]
+    [InlineData(400, ApiError.Refused)]
+    [InlineData(401, ApiError.NoCredentials)]
+    [InlineData(503, ApiError.Unavailable)]
+    public async Task Throws_the_status_the_type_and_every_field_of_a_problem(int status, ApiError error)
+    {
+        var type = ProblemKind.InvalidDocument.Type;
+        await using var server = await FakeServer.StartAsync(_ => (status, $$$"""{"type":"{{{type}}}","title":"No","errors":{"work":["is missing"]}}"""));
+        using var client = new DcronApiClient(new Uri(server.Url));
+
+        var thrown = await Assert.ThrowsAsync<DcronApiException>(() => client.PutJobAsync("a", "{}", cancel: Cancel));
+
+        Assert.Equal((error, status, type), (thrown.Error, thrown.Status, thrown.ProblemType));
+        Assert.Equal(["work: is missing"], thrown.Details);
+    }
+
+    [Fact]
+    public async Task Keeps_a_name_within_its_path_segment()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
+        using var client = new DcronApiClient(new Uri(server.Url));
+
+        foreach (var name in (string[])["", ".", ".."]) await Assert.ThrowsAsync<ArgumentException>(() => client.DeleteJobAsync(name, Cancel));
+        await client.DeleteJobAsync("../b?c", Cancel);
+
+        Assert.Equal("DELETE /api/jobs/..%2Fb%3Fc", Assert.Single(server.Requests).Request);
+    }
+
+    [Fact]
+    public void Does_not_print_the_credentials_of_an_endpoint() =>
+        Assert.Equal("https://node:8080", new ApiEndpoint(new Uri("https://ada:password@node:8080"), "token").ToString());
+}

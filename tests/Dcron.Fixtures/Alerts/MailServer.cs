@@ -1,0 +1,93 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MimeKit;
+using SmtpServer;
+using SmtpServer.Authentication;
+using SmtpServer.Mail;
+using SmtpServer.Protocol;
+using SmtpServer.Storage;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A real SMTP server on loopback that wants STARTTLS and a password, knows everybody but <c>gone</c>, and keeps what it gets.</summary>
+internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFilter, IAsyncDisposable
+{
+    public const string Password = "hush-of-the-mail";
+
+    private readonly CancellationTokenSource life = new();
+    private readonly string authority = Path.GetTempFileName();
+    private readonly int port = FreePorts.Next();
+    private readonly Task serving;
+
+    public MailServer()
+    {
+        var certificate = Certificate();
+        File.WriteAllText(authority, certificate.ExportCertificatePem());
+        var options = new SmtpServerOptionsBuilder().ServerName("localhost")
+            .Endpoint(at => at.Endpoint(new IPEndPoint(IPAddress.Loopback, port)).AuthenticationRequired().Certificate(certificate));
+        var parts = new SmtpServer.ComponentModel.ServiceProvider();
+        parts.Add((IMessageStore)this);
+        parts.Add((IUserAuthenticator)this);
+        parts.Add((IMailboxFilter)this);
+        serving = new SmtpServer.SmtpServer(options.Build(), parts).StartAsync(life.Token);
+    }
+
+    public ConcurrentQueue<MimeMessage> Taken { get; } = [];
+
+    public int Port => port;
+
+    /// <summary>The file of its CA certificate.</summary>
+    public string Authority => authority;
+
+    /// <summary>As HOCON.</summary>
+    public string Settings => $$"""
+        dcron.alerts.smtp {
+          host = "127.0.0.1", port = {{port}}, from = "Dcron <dcron@example.org>"
+          user = dcron, password = "{{Password}}", ca-file = "{{authority.Replace('\\', '/')}}"
+        }
+        """;
+
+    public async Task<MimeMessage> ReadAsync(string to, string says)
+    {
+        await Until.TrueAsync($"{to} reads '{says}'", () => Taken.Any(Fits), () => string.Join('\n', Taken.Select(m => m.TextBody)));
+        return Assert.Single(Taken, Fits);
+
+        bool Fits(MimeMessage mail) => mail.To.Mailboxes.Any(one => one.Address == to) && mail.TextBody!.Contains(says, StringComparison.Ordinal);
+    }
+
+    public async Task<SmtpResponse> SaveAsync(
+        ISessionContext context, IMessageTransaction transaction, ReadOnlySequence<byte> buffer, CancellationToken cancellationToken)
+    {
+        Taken.Enqueue(await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken));
+        return SmtpResponse.Ok;
+    }
+
+    public Task<bool> AuthenticateAsync(ISessionContext context, string user, string password, CancellationToken cancellationToken) =>
+        Task.FromResult((user, password) == ("dcron", Password));
+
+    public Task<bool> CanAcceptFromAsync(ISessionContext context, IMailbox from, int size, CancellationToken cancellationToken) => Task.FromResult(true);
+
+    public Task<bool> CanDeliverToAsync(ISessionContext context, IMailbox to, IMailbox from, CancellationToken cancellationToken) =>
+        Task.FromResult(to.User != "gone");
+
+    public async ValueTask DisposeAsync()
+    {
+        await life.CancelAsync();
+        await Task.WhenAny(serving);
+        life.Dispose();
+        File.Delete(authority);
+    }
+
+    private static X509Certificate2 Certificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (request, names) = (new CertificateRequest("CN=mail", key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());
+        names.AddIpAddress(IPAddress.Loopback);
+        request.CertificateExtensions.Add(names.Build());
+        var now = TimeProvider.System.GetUtcNow();
+        return request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+    }
+}

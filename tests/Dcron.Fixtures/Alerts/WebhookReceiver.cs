@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using System.Collections.Specialized;
+using System.Net;
+
+namespace Dcron.Fixtures;
+
+/// <summary>Takes what is posted to it on loopback.</summary>
+internal sealed class WebhookReceiver : IDisposable
+{
+    private readonly HttpListener listener = new();
+
+    public WebhookReceiver()
+    {
+        Address = $"http://127.0.0.1:{FreePorts.Next()}/";
+        listener.Prefixes.Add(Address);
+        listener.Start();
+        _ = TakeAsync();
+    }
+
+    public string Address { get; }
+
+    /// <summary>The status for the next post; 200 where there is none.</summary>
+    public ConcurrentQueue<int> Answers { get; } = [];
+
+    /// <summary>With the header <c>X-From</c> before each.</summary>
+    public ConcurrentQueue<string> Taken { get; } = [];
+
+    /// <summary>Of the last request.</summary>
+    public NameValueCollection Headers { get; private set; } = [];
+
+    public void Dispose() => listener.Close();
+
+    private async Task TakeAsync()
+    {
+        while (listener.IsListening)
+        {
+            try
+            {
+                var context = await listener.GetContextAsync();
+                using var reader = new StreamReader(context.Request.InputStream);
+                var text = $"{context.Request.Headers["X-From"]} {await reader.ReadToEndAsync()}";
+                Headers = context.Request.Headers;
+                context.Response.StatusCode = Answers.TryDequeue(out var status) ? status : 200;
+                if (context.Response.StatusCode == 200) Taken.Enqueue(text);
+                context.Response.Close();
+            }
+            catch (Exception e) when (e is HttpListenerException or ObjectDisposedException or IOException)
+            {
+                // The node was killed, or the test is over.
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Dcron.Api.Description;
+using Json.Schema;
+using Microsoft.AspNetCore.Routing;
+
+namespace Dcron.Fixtures;
+
+/// <summary>
+/// The API's document as the judge of what the API answers. Stricter than the document is to clients: a member that is not described is a
+/// fault here.
+/// </summary>
+internal sealed class ApiContract
+{
+    private const string Id = "https://dcron.test/api";
+
+    private static readonly Lock Gate = new();
+    private static ApiContract? known;
+
+    private static readonly EvaluationOptions Options = new() { OutputFormat = OutputFormat.List, RequireFormatValidation = true };
+
+    private readonly JsonObject schemas = [];
+    private readonly ConcurrentDictionary<string, JsonSchema> judges = new();
+
+    private ApiContract(JsonObject document)
+    {
+        Document = document;
+        foreach (var (name, schema) in document["components"]!["schemas"]!.AsObject()) schemas[name] = Closed(schema!, used: false);
+        Operations = [.. document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(one => new ApiOperation(one.Key.ToUpperInvariant(), path.Key, one.Value!.AsObject())))];
+        foreach (var operation in Operations)
+            foreach (var (name, schema) in operation.Schemas()) schemas[name] = Closed(schema, used: true);
+
+        // The names of schemas stand where JSON schema has them; the document's own place for them is OpenAPI's.
+        var text = new JsonObject { ["$schema"] = "https://json-schema.org/draft/2020-12/schema", ["$id"] = Id, ["$defs"] = schemas }.ToJsonString().Replace("#/components/schemas/", "#/$defs/", StringComparison.Ordinal);
+        JsonSchema.FromText(text);
+    }
+
+    public JsonObject Document { get; }
+
+    public IReadOnlyList<ApiOperation> Operations { get; }
+
+    /// <summary>That of any host: they are all the same.</summary>
+    public static ApiContract Of(EndpointDataSource endpoints)
+    {
+        lock (Gate) return known ??= new ApiContract(JsonNode.Parse(ApiDocument.Write(endpoints.Endpoints, prefix: ""))!.AsObject());
+    }
+
+    /// <summary>Asserts that an answer is one that the document tells of.</summary>
+    public void Check(HttpMethod method, string path, Answer answer)
+    {
+        if (Operations.FirstOrDefault(o => o.Method == method.Method && o.Matches(path)) is not { } operation) return;
+        var type = answer.ContentType?.Split(';')[0];
+        // Kestrel refuses by a status alone what it cannot read.
+        if (type is null && answer.Status >= 400) return;
+        Assert.True(operation.Answers(answer.Status, type), $"{method} {path} answered {answer.Status} as '{type}', which its description does not tell of: {answer.Text}");
+        foreach (var value in Values(type, answer.Text))
+            if (Wrong(operation.SchemaOf(answer.Status, type!), value) is { } wrong) Assert.Fail($"{method} {path} answered {answer.Status} otherwise than described: {wrong}\n{value}");
+    }
+
+    /// <summary>What is wrong with a value; null: it is as the schema says.</summary>
+    /// <param name="schema">The name of a schema, or of one of an operation.</param>
+    public string? Wrong(string schema, JsonElement value)
+    {
+        var result = judges.GetOrAdd(schema, name => JsonSchema.FromText($$"""{"$ref": "{{Id}}#/$defs/{{name}}"}""")).Evaluate(value, Options);
+        if (result.IsValid) return null;
+        return string.Join("; ", (result.Details ?? []).Where(d => d.Errors is { Count: > 0 }).SelectMany(d => d.Errors!.Select(e => $"{d.InstanceLocation}: {e.Value}")).Distinct().Take(8));
+    }
+
+    private static IEnumerable<JsonElement> Values(string? type, string text) => type switch
+    {
+        null => [],
+        _ when type.EndsWith("json", StringComparison.Ordinal) && type != "application/x-ndjson" => [JsonDocument.Parse(text).RootElement],
+        "application/x-ndjson" => text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement),
+        _ => [],
+    };
+
+    // Where a schema is used, and not only part of another, no member may be left that it does not describe.
+    private static JsonNode Closed(JsonNode schema, bool used)
+    {
+        if (schema is not JsonObject from) return schema.DeepClone();
+        var to = new JsonObject();
+        foreach (var (keyword, value) in from)
+        {
+            to[keyword] = keyword switch
+            {
+                "properties" => new JsonObject(value!.AsObject().Select(p => KeyValuePair.Create(p.Key, (JsonNode?)Closed(p.Value!, used: true)))),
+                "items" or "additionalProperties" => Closed(value!, used: true),
+                "allOf" or "anyOf" or "oneOf" => new JsonArray([.. value!.AsArray().Select(part => Closed(part!, used: false))]),
+                _ => value?.DeepClone(),
+            };
+        }
+
+        if (used && !from.ContainsKey("additionalProperties")) to["unevaluatedProperties"] = false;
+        return to;
+    }
+}
+
+/// <summary>One method of one path.</summary>
+internal sealed record ApiOperation(string Method, string Path, JsonObject Node)
+{
+    private readonly Regex pattern = new("^" + Regex.Replace(Regex.Escape(Path), @"\\\{\w+}", "[^/]+", RegexOptions.None, TimeSpan.FromSeconds(1)) + "/?$", RegexOptions.None, TimeSpan.FromSeconds(1));
+
+    public string Id => Node["operationId"]!.GetValue<string>();
+
+    public IEnumerable<JsonObject> Parameters => Node["parameters"]?.AsArray().Select(p => p!.AsObject()) ?? [];
+
+    /// <summary>The types that a body may have, each with its schema and examples.</summary>
+    public IEnumerable<KeyValuePair<string, JsonNode?>> Bodies => Node["requestBody"]?["content"]?.AsObject() ?? [];
+
+    public bool Matches(string path) => this.pattern.IsMatch(path);
+
+    public bool Answers(int status, string? type) => Node["responses"]![status.ToString()] is { } response && (type is null || response["content"]!.AsObject().ContainsKey(type));
+
+    public string SchemaOf(int status, string type) => Named(status.ToString(), type);
+
+    public string SchemaOfBody(string type) => Named("body", type);
+
+    public IEnumerable<(string Name, JsonNode Schema)> Schemas() =>
+        Node["responses"]!.AsObject().SelectMany(r => (r.Value!["content"]?.AsObject() ?? []).Select(c => (SchemaOf(int.Parse(r.Key), c.Key), c.Value!["schema"]!)))
+            .Concat(Bodies.Select(b => (SchemaOfBody(b.Key), b.Value!["schema"]!)));
+
+    public override string ToString() => $"{Method} {Path}";
+
+    // It stands in an address.
+    private string Named(string part, string type) => $"{Id}-{part}-{string.Concat(type.Where(char.IsLetter))}";
+}

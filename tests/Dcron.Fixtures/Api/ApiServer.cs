@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using Dcron.Actors.Access;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Audit;
+using Dcron.Actors.Backups;
+using Dcron.Actors.Changes;
+using Dcron.Actors.Channels;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Trust;
+using Dcron.Api;
+using Dcron.Api.Dkron;
+using Dcron.Api.Http;
+using Dcron.Application.Access;
+using Dcron.Core.Health;
+using Dcron.Storage.Etcd;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Dcron.Fixtures;
+
+/// <summary>
+/// A Kestrel with every endpoint of the API. To make the endpoints takes longer than most tests do, so the next test takes over the server of
+/// one that has ended. What the endpoints work with is made anew for each.
+/// </summary>
+internal sealed class ApiServer : IAsyncDisposable
+{
+    private static readonly ConcurrentBag<ApiServer> Idle = [];
+
+    private readonly WebApplication app;
+    private readonly ServiceDescriptor[] framework;
+    private readonly ApiSettings? settings;
+    private readonly string[] origins;
+
+    private ApiServer(ApiSettings? settings, string[] origins)
+    {
+        (this.settings, this.origins) = (settings, origins);
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        this.framework = [.. builder.Services];
+        AddApi(builder.Services, new FakeClient());
+        this.app = builder.Build();
+        Services = this.app.Services;
+        this.app.Use(async (http, next) =>
+        {
+            await using var scope = Services.CreateAsyncScope();
+            http.RequestServices = scope.ServiceProvider;
+            await next(http);
+        });
+        this.app.UseDkronApi().MapDcronApi();
+    }
+
+    public Uri Address => new(this.app.Urls.Single());
+
+    /// <summary>Those of the test that has the server.</summary>
+    public IServiceProvider Services { get; private set; }
+
+    /// <summary>One that no other test has.</summary>
+    public static async Task<ApiServer> TakeAsync(FakeClient client, ApiSettings? settings, string[] origins)
+    {
+        var server = IsUsual(settings, origins) && Idle.TryTake(out var idle) ? idle : await StartAsync(settings, origins);
+        server.Services = server.ServicesFor(client);
+        return server;
+    }
+
+    /// <summary>The test has ended.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await ((ServiceProvider)Services).DisposeAsync();
+        if (IsUsual(this.settings, this.origins)) Idle.Add(this);
+        else await this.app.DisposeAsync();
+    }
+
+    // One with settings of its own is for one test only.
+    private static bool IsUsual(ApiSettings? settings, string[] origins) => settings is null && origins.Length == 0;
+
+    private static async Task<ApiServer> StartAsync(ApiSettings? settings, string[] origins)
+    {
+        var server = new ApiServer(settings, origins);
+        await server.app.StartAsync();
+        return server;
+    }
+
+    private ServiceProvider ServicesFor(FakeClient client)
+    {
+        IServiceCollection services = new ServiceCollection();
+        foreach (var service in this.framework) services.Add(service);
+        AddApi(services, client);
+        return services
+            .AddSingleton(this.app.Services.GetRequiredService<EndpointDataSource>())
+            .AddSingleton(this.app.Services.GetRequiredService<IHostApplicationLifetime>())
+            .BuildServiceProvider();
+    }
+
+    private void AddApi(IServiceCollection services, FakeClient client) => services
+        .AddSingleton<TimeProvider>(client.Tokens.Clock)
+        .AddSingleton(client.Access)
+        .AddSingleton(client.Tokens.Copy)
+        .AddSingleton<ITokenClient>(client.Tokens)
+        .AddSingleton<IChangeStore>(client.Changes)
+        .AddSingleton(new TokenFactory(() => null))
+        .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
+        .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
+        .AddSingleton(new StoreHealth(() => EtcdStatus.Of(client.Store)))
+        .AddTransient(_ => client.Formats!)
+        .AddSingleton<IAudit, FakeAudit>()
+        .AddSingleton<IAlertClient, FakeAlerts>()
+        .AddSingleton<FakeChannels>()
+        .AddSingleton<IChannelClient>(s => s.GetRequiredService<FakeChannels>())
+        .AddSingleton(s => s.GetRequiredService<FakeChannels>().Copy)
+        .AddSingleton(s => s.GetRequiredService<FakeChannels>().Directory)
+        .AddSingleton<IBackups, FakeBackups>()
+        .AddSingleton<ITrustClient, FakeTrust>()
+        .AddDcronApi(this.settings)
+        .AddDkronApi(new DkronSettings("a", [.. this.origins]));
+}

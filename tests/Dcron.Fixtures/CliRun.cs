@@ -1,0 +1,33 @@
+using System.Text;
+using Dcron.Cli.Output;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Fixtures;
+
+/// <summary>One call of <c>dcron</c> inside the test, as a script makes it: no terminal anywhere.</summary>
+internal sealed record CliRun(int ExitCode, string Out, string Error)
+{
+    public string[] ErrorLines => Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <param name="change">What is otherwise about the surroundings, such as a person who answers.</param>
+    public static async Task<CliRun> OfAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
+    {
+        var (output, error) = (new StringWriter(), new StringWriter());
+        using var terminal = new Terminal(
+            () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
+            output,
+            error,
+            OutIsTerminal: false,
+            ErrorIsTerminal: false,
+            name => name == "DCRON_ENDPOINT" ? endpointVariable : null,
+            new FakeTimeProvider(new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)));
+        var exitCode = await Dcron.Cli.CommandLine.RunAsync(args, change?.Invoke(terminal) ?? terminal);
+        return new CliRun(exitCode, output.ToString(), error.ToString());
+    }
+
+    /// <summary>Variables besides those that the run has.</summary>
+    public static Func<Terminal, Terminal> With(params (string Name, string Value)[] variables) => terminal => terminal with
+    {
+        Variable = name => variables.Where(v => v.Name == name).Select(v => v.Value).FirstOrDefault() ?? terminal.Variable(name),
+    };
+}

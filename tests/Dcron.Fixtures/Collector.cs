@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace Dcron.Fixtures;
+
+internal sealed record SeenSpan(string Node, string Name, string Trace, string Id, string Parent, bool Failed, Dictionary<string, string> Tags);
+
+/// <summary>Takes OTLP on loopback, by HTTP and by gRPC, from whoever sends <see cref="Header"/>. All else is answered by 503.</summary>
+internal sealed class Collector : IAsyncDisposable
+{
+    public const string Header = "x-key=open-sesame";
+
+    private const int GrpcPrefix = 5;
+
+    private readonly WebApplication app;
+
+    public Collector()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.Limits.MinRequestBodyDataRate = null;
+            kestrel.Listen(IPAddress.Loopback, 0);
+            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2);
+        });
+        app = builder.Build();
+        app.Run(TakeAsync);
+    }
+
+    public string Http => app.Urls.First();
+
+    public string Grpc => app.Urls.Last();
+
+    public ConcurrentQueue<SeenSpan> Spans { get; } = [];
+
+    public ConcurrentQueue<(string Node, string Name)> Metrics { get; } = [];
+
+    public ConcurrentQueue<(string Node, string Severity, string Body)> Logs { get; } = [];
+
+    /// <summary>Every request as it came.</summary>
+    public ConcurrentQueue<string> Bodies { get; } = [];
+
+    /// <summary>The statuses for the next requests, which are not accepted.</summary>
+    public ConcurrentQueue<int> Refusals { get; } = [];
+
+    public Task StartAsync() => app.StartAsync();
+
+    public ValueTask DisposeAsync() => app.DisposeAsync();
+
+    private static Dictionary<string, string> TagsOf(IEnumerable<Proto> pairs) =>
+        pairs.ToDictionary(pair => pair.Text(1), pair => pair.One(2).Text(1) is not "" and var text ? text : $"{pair.One(2).Number(3)}");
+
+    private async Task TakeAsync(HttpContext http)
+    {
+        Action<string, Proto>? take = http.Request.Path.Value switch
+        {
+            "/v1/traces" or "/opentelemetry.proto.collector.trace.v1.TraceService/Export" => (node, span) =>
+                Spans.Enqueue(new SeenSpan(node, span.Text(5), span.Hex(1), span.Hex(2), span.Hex(4), span.One(15).Number(3) == 2, TagsOf(span.All(9)))),
+            "/v1/metrics" or "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export" => (node, metric) => Metrics.Enqueue((node, metric.Text(1))),
+            "/v1/logs" or "/opentelemetry.proto.collector.logs.v1.LogsService/Export" => (node, log) => Logs.Enqueue((node, log.Text(3), log.One(5).Text(1))),
+            _ => null,
+        };
+        if (take is null || $"x-key={http.Request.Headers["x-key"]}" != Header)
+        {
+            http.Response.StatusCode = 503;
+            return;
+        }
+
+        if (Refusals.TryDequeue(out var status))
+        {
+            (http.Response.StatusCode, http.Response.Headers.RetryAfter) = (status, "0");
+            return;
+        }
+
+        using var body = new MemoryStream();
+        await http.Request.Body.CopyToAsync(body);
+        Bodies.Enqueue(Encoding.UTF8.GetString(body.ToArray()));
+        var isGrpc = http.Request.ContentType == "application/grpc";
+        // All three signals are resources, each with scopes, each with items.
+        foreach (var resource in new Proto(body.ToArray()[(isGrpc ? GrpcPrefix : 0)..]).All(1))
+        {
+            var node = TagsOf(resource.One(1).All(1))["service.instance.id"];
+            foreach (var item in resource.All(2).SelectMany(scope => scope.All(2))) take(node, item);
+        }
+
+        http.Response.ContentType = http.Request.ContentType;
+        if (!isGrpc) return;
+        await http.Response.Body.WriteAsync(new byte[GrpcPrefix]);
+        http.Response.AppendTrailer("grpc-status", "0");
+    }
+}

@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Alerts;
+using Dcron.Core.Alerts;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A book in which a job of team web and one of team db have failed. Tests arrive at once, but not by the channel <c>broken</c>.</summary>
+internal sealed class FakeAlerts : IAlertClient
+{
+    private static readonly AlertPolicy Policy =
+        new([new("webhook", "webhook", 60), new("broken", "slack", 60) { Jobs = ["db-*"] }], default, default, default, 1);
+
+    private readonly AlertState book = new("fake");
+
+    public FakeAlerts()
+    {
+        ImmutableArray<Alert> failed = [Failed("web"), Failed("db")];
+        var found = new AlertEntry
+        {
+            Watches = [.. failed.Select(alert => new Watch(alert.Subject, alert.At, [alert]))],
+            Alerts = [failed[0] with { Downstream = ["db-job"] }, failed[1]],
+            Silences = [new Silence("3f9a1c7e52d0", FakeClient.Now, FakeClient.Now.AddHours(2), "ada", "migration") { Jobs = ["legacy-*"] }],
+        };
+        book.Apply(Routing.Route(book, found, Policy, FakeClient.Now));
+    }
+
+    public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) => Task.FromResult(question switch
+    {
+        TestAlert test => AlertsShown.Of(Policy) with { Deliveries = [.. Routing.Test(book, test, Policy, FakeClient.Now).Deliveries.Select(Tried)] },
+        AcknowledgeAlerts asked => Store(AlertControls.Decide(book, asked)),
+        AddSilence asked => Store(AlertControls.Decide(book, asked, FakeClient.Now)),
+        RemoveSilence asked => Store(AlertControls.Decide(book, asked, FakeClient.Now)),
+        _ => AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now),
+    });
+
+    private AlertsShown Store((AlertEntry Entry, AlertsShown Answer) decision)
+    {
+        book.Apply(decision.Entry);
+        return decision.Answer;
+    }
+
+    private Delivery Tried(Delivery test) => Dispatch.Settle(
+        book, test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now)
+        .Deliveries[0];
+
+    private static Alert Failed(string team) =>
+        new(AlertKind.Failed, $"{team}-job", FakeClient.Now, "exit code 1") { Labels = ImmutableSortedDictionary<string, string>.Empty.Add("team", team) };
+}

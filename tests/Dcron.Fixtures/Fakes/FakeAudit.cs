@@ -1,0 +1,29 @@
+using Dcron.Actors.Audit;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Audit;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Fixtures;
+
+/// <summary>An audit that has one entry with every member.</summary>
+internal sealed class FakeAudit : IAudit
+{
+    private static readonly AuditEntry Entry = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.put", "job/backup")
+    {
+        Before = """{"schedule":"@daily"}""", After = """{"schedule":"@hourly"}""", RevisionBefore = 1, RevisionAfter = 2,
+    };
+
+    public bool IsOn => true;
+
+    public bool IsDown { get; init; }
+
+    public AuditEntry? Noted { get; private set; }
+
+    public Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel) =>
+        IsDown ? throw new SchedulerUnavailableException("The audit is out of reach.") : change();
+
+    public void Note(AuditEntry entry) => Noted = entry;
+
+    public Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel) =>
+        Task.FromResult(new Page<AuditEntry>([Entry], null));
+}

@@ -1,0 +1,11 @@
+using Dcron.Actors.Backups;
+
+namespace Dcron.Fixtures;
+
+/// <summary>Of a cluster that holds nothing.</summary>
+internal sealed class FakeBackups(TimeProvider clock) : IBackups
+{
+    public Task<BackupFile> CreateAsync(CancellationToken cancel) => Task.FromResult(BackupFile.Of(clock.GetUtcNow(), default, []));
+
+    public Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel) => Task.FromResult(new Restored(default, []));
+}

@@ -1,0 +1,345 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Akka.Persistence.Etcd.Housekeeping;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A cluster in a dictionary: keeps jobs, remembers every command, and fails when told to.</summary>
+internal sealed partial class FakeClient : IDcronClient
+{
+    public static readonly DateTimeOffset Now = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
+
+    public AccessSettings Access { get; init; } = AccessSettings.Open;
+
+    public FakeTokens Tokens { get; } = new();
+
+    public FakeChanges Changes => LazyInitializer.EnsureInitialized(ref field, () => new FakeChanges(Tokens.Clock));
+
+    private readonly ConcurrentDictionary<JobId, JobView> jobs = new();
+
+    public ConcurrentQueue<JobCommand> Commands { get; } = new();
+
+    /// <summary>Thrown by every call; null: none.</summary>
+    public Exception? Fault { get; set; }
+
+    /// <summary>Answers commands in place of the dictionary.</summary>
+    public JobReply? Reply { get; set; }
+
+    /// <summary>Nodes that every change leaves unreached.</summary>
+    public IReadOnlyList<string> Unreached { get; set; } = [];
+
+    public ConcurrentDictionary<ExecutionId, ExecutionView> Executions { get; } = new();
+
+    public ImmutableArray<AccountingEntry> Entries { get; set; } = [];
+
+    /// <summary>A longer time has too many due times to account for.</summary>
+    public TimeSpan LongestAccount { get; set; } = TimeSpan.MaxValue;
+
+    public (DateTimeOffset From, DateTimeOffset To)? AccountedFor { get; private set; }
+
+    public ImmutableArray<NodeView> Nodes { get; set; } =
+    [
+        new("a", "127.0.0.1:4053", ["api", "executor", "scheduler"], ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), "up", 1, 2, 0, TimeSpan.FromMilliseconds(-12)) { MaxRunning = 200, Version = "0.1.0" },
+        new("b", "127.0.0.1:4054", ["scheduler"], ImmutableSortedDictionary<string, string>.Empty, "unreachable", null, null, null, null),
+    ];
+
+    public ConcurrentDictionary<CalendarId, CalendarDefinition> Calendars { get; } = new();
+
+    public ConcurrentQueue<CalendarCommand> CalendarCommands { get; } = new();
+
+    /// <summary>Answers commands about calendars in place of the dictionary.</summary>
+    public CalendarReply? CalendarReply { get; set; }
+
+    public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithFollowers));
+
+    /// <summary>The same jobs as the API reads them.</summary>
+    public FakeProjection Projection { get; }
+
+    public void Keep(JobView job) => jobs[job.Definition.Name] = job;
+
+    public void Forget(JobId job) => jobs.TryRemove(job, out _);
+
+    /// <summary>Forgets all that there is, and every command.</summary>
+    public void Clear()
+    {
+        jobs.Clear();
+        Commands.Clear();
+        CalendarCommands.Clear();
+        Executions.Clear();
+        Calendars.Clear();
+        Pauses.Clear();
+        Deleted.Clear();
+    }
+
+    /// <summary>The next command is obeyed, but its answer does not come.</summary>
+    public bool LosesAnAnswer { get; set; }
+
+    public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
+    {
+        Commands.Enqueue(command);
+        return Answer(() =>
+        {
+            Overtake(command);
+            JobReply reply;
+            lock (Deleted) reply = Reply ?? Obey(command);
+            if (!LosesAnAnswer) return reply;
+            LosesAnAnswer = false;
+            throw new SchedulerUnavailableException("the answer was lost");
+        });
+    }
+
+    public Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => Answer(() => jobs.TryGetValue(job, out var view) ? WithFollowers(view) : null);
+
+    public ConcurrentDictionary<JobId, ImmutableArray<EarlierDefinition>> Earlier { get; } = new();
+
+    public Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
+        Answer<ImmutableArray<EarlierDefinition>?>(() => jobs.ContainsKey(job) ? Earlier.GetValueOrDefault(job, []) : null);
+
+    public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) => Answer(() =>
+    {
+        var rest = jobs.Values.Select(WithFollowers).OrderBy(j => j.Definition.Name).Where(j => after is null || j.Definition.Name > after.Value).ToList();
+        return new Page<JobView>([.. rest.Take(limit)], rest.Count > limit ? "more" : null);
+    });
+
+    public Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel) => Answer(() =>
+    {
+        var from = cursor is null ? 0 : int.Parse(cursor);
+        var rest = Executions.Values.Where(e => e.Id.Job == job).OrderByDescending(e => e.Id.Due).Skip(from).ToList();
+        return new Page<ExecutionView>([.. rest.Take(limit)], rest.Count > limit ? (from + limit).ToString() : null);
+    });
+
+    /// <summary>What <see cref="FindExecutionsAsync"/> was asked last.</summary>
+    public ExecutionQuery? Searched { get; private set; }
+
+    public Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) => Answer(() =>
+    {
+        Searched = query;
+        var from = cursor is null ? 0 : int.Parse(cursor);
+        var rest = Executions.Values.Where(e => e.Outcome is { } outcome && (query.Outcomes.IsEmpty || query.Outcomes.Contains(outcome)) && (query.Job is not { } job || e.Id.Job == job))
+            .OrderByDescending(e => e.Id.Due).Skip(from).ToList();
+        return new Page<ExecutionView>([.. rest.Take(limit)], rest.Count > limit ? (from + limit).ToString() : null);
+    });
+
+    public Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
+        Answer<ImmutableArray<JobSummary>?>(() => null);
+
+    /// <summary>What <see cref="ChartAsync"/> answers with, made of the steps asked for; by default all of them are empty.</summary>
+    public Action<ChartBuilder> Charted { get; set; } = _ => { };
+
+    public Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel) => Answer(() =>
+    {
+        var chart = new ChartBuilder(from, to, step);
+        Charted(chart);
+        return chart.Build();
+    });
+
+    public Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel) => Answer(() =>
+    {
+        if (!jobs.TryGetValue(job, out var view)) return false;
+        Keep(view with { Counters = Counters.None });
+        foreach (var id in Executions.Keys.Where(id => id.Job == job)) Executions.TryRemove(id, out _);
+        return true;
+    });
+
+    /// <summary>What the attempts write; one that is not in it has written nothing.</summary>
+    public ConcurrentDictionary<AttemptId, Channel<OutputPart>> Outputs { get; } = new();
+
+    public async IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (!Outputs.TryGetValue(attempt, out var output)) yield break;
+        await foreach (var part in output.Reader.ReadAllAsync(cancel))
+            if (part.Next > offset) yield return part;
+    }
+
+    public async IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await Task.Yield();
+        while (Outputs.TryGetValue(attempt, out var output) && output.Reader.TryRead(out var part))
+            if (part.Next > offset) yield return part;
+    }
+
+    public Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) => Answer(() =>
+    {
+        if (to - from > LongestAccount) throw new TooManyDueTimesException(job, from, to);
+        AccountedFor = (from, to);
+        return jobs.ContainsKey(job) ? Entries : (ImmutableArray<AccountingEntry>?)null;
+    });
+
+    /// <summary>What <see cref="WhyAsync"/> was asked last.</summary>
+    public WhyQuestion? Question { get; private set; }
+
+    /// <summary>Makes the answer to why of the job.</summary>
+    public Func<JobView, WhyAnswer> Why { get; set; } = job => new WhyAnswer(job, null, [], []);
+
+    public Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel) => Answer(() =>
+    {
+        if (question.To - question.From > LongestAccount) throw new TooManyDueTimesException(job, question.From!.Value, question.To!.Value);
+        Question = question;
+        return jobs.TryGetValue(job, out var view) ? Why(view) : null;
+    });
+
+    public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
+    {
+        CalendarCommands.Enqueue(command);
+        return Answer(() => CalendarReply ?? Obey(command));
+    }
+
+    public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) => Answer(() => Calendars.GetValueOrDefault(calendar));
+
+    public Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
+        Answer(() => Calendars.Values.OrderBy(c => c.Name).Select(CalendarSummary.Of).ToImmutableArray());
+
+    public BackfillPlan? Plan { get; set; }
+
+    public Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) =>
+        Answer(() => jobs.ContainsKey(job) ? Plan : null);
+
+    /// <summary>Null: the node keeps nothing in etcd.</summary>
+    public EtcdHealth? Store { get; set; }
+
+    /// <summary>Null: the node has no scheduler role.</summary>
+    public Dcron.Actors.Upgrades.FormatGate? Formats { get; set; }
+
+    public ImmutableArray<HistoryHealth> Histories { get; set; } = [new(null, null, 0, 0)];
+
+    public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) => Task.FromResult(Histories);
+
+    /// <summary>Answers in place of the fake; null: the fake does.</summary>
+    public Func<CancellationToken, Task<ClusterView>>? ShowCluster { get; set; }
+
+    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => ShowCluster?.Invoke(cancel) ?? ShowOwnClusterAsync();
+
+    private Task<ClusterView> ShowOwnClusterAsync() => Answer(() => new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
+    {
+        PartitionsDown = PartitionsDown,
+        Pauses = [.. Pauses],
+        Stalls = Stalls,
+        Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
+        Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
+        List = List,
+    });
+
+    public ImmutableArray<Stall>? Stalls { get; set; }
+
+    public MemberList? List { get; set; }
+
+    public int PartitionsDown { get; set; }
+
+    // As the real one: it answers without a scheduler.
+    public Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) => Task.FromResult(Nodes);
+
+    /// <summary>What was done to nodes, as one line each.</summary>
+    public ConcurrentQueue<string> Departures { get; } = new();
+
+    public HashSet<string> Deaf { get; } = [];
+
+    public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) =>
+        Task.FromResult<ImmutableArray<MembersSeen>>([new("a", ImmutableSortedDictionary<string, string>.Empty.Add("a", "up").Add("b", "unreachable")), new("b", null)]);
+
+    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) => Answer(() =>
+    {
+        if (Deaf.Contains(node)) return false;
+        Departures.Enqueue($"{node} {(rejoin ? "rejoins" : "leaves")}: {why}");
+        return true;
+    });
+
+    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) => Answer(() =>
+    {
+        Departures.Enqueue($"{string.Join(", ", nodes)} downed: {why}");
+        return true;
+    });
+
+    public Dictionary<string, NodeAttempts> Attempts { get; } = [];
+
+    public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) => Task.FromResult(Attempts.GetValueOrDefault(node));
+
+    private JobView WithFollowers(JobView view) =>
+        view with { Followers = [.. jobs.Values.Where(j => j.Definition.Schedule is AfterSchedule after && after.Jobs.Contains(view.Definition.Name)).Select(j => j.Definition.Name).Order()] };
+
+    private async Task<T> Answer<T>(Func<T> answer)
+    {
+        await Task.Yield();
+        return Fault is { } fault ? throw fault : answer();
+    }
+
+    private CalendarReply Obey(CalendarCommand command)
+    {
+        var decision = CalendarRules.Decide(CalendarCatalogue.Of(1, Calendars.Values), command);
+        if (decision.Put is { } put) Calendars[put.Name] = put;
+        if (decision.Change == JobChange.Deleted) Calendars.TryRemove(command.Calendar, out _);
+        return decision.Reply ?? new CalendarReply.Accepted(decision.Change, [.. Unreached]);
+    }
+
+    private JobReply Obey(JobCommand command)
+    {
+        var known = jobs.GetValueOrDefault(command.Job);
+        if (command is JobCommand.Kill kill) return Kill(kill);
+        var present = known is null ? JobVersion.Absent : JobVersion.Of(known);
+        if (command is JobCommand.Put { Expected: { } expected } && expected != present) return new JobReply.Changed(command.Job, present);
+        if (command is JobCommand.Delete { Expected: { } seen } && known is not null && seen != present) return new JobReply.Changed(command.Job, present);
+        if (command is JobCommand.Put put) return Put(put, known);
+        if (known is null) return new JobReply.NotFound(command.Job);
+        switch (command)
+        {
+            case JobCommand.Delete:
+                Deleted[command.Job] = new DeletedJob(command.Job, Now, known.Pause, [EarlierDefinition.Of(known.Revision, Now, known.Definition)]);
+                Forget(command.Job);
+                return new JobReply.Accepted(JobChange.Deleted, known.Revision, Unreached);
+            case JobCommand.Pause pause:
+                Keep(known with { Pause = new Pause(Now, pause.Reason) { By = pause.By, Until = pause.Until } });
+                return new JobReply.Accepted(JobChange.Updated, known.Revision, Unreached);
+            case JobCommand.Resume:
+                Keep(known with { Pause = null });
+                return new JobReply.Accepted(JobChange.Updated, known.Revision, Unreached);
+            case JobCommand.Backfill fill:
+                Keep(known with { Backfill = new Backfill(fill.Id, fill.From, fill.To, fill.MaxParallel, Now, fill.Due.Length, fill.Due) });
+                return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
+            case JobCommand.CancelBackfill when known.Backfill is { } running:
+                Keep(known with { Backfill = running with { Left = [], Cancelled = running.Left.Length, EndedAt = Now } });
+                return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
+            case JobCommand.CancelBackfill:
+                return new JobReply.Refused("no backfill is under way");
+            case JobCommand.MarkSucceeded:
+                return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
+            case JobCommand.Run run:
+                var id = new ExecutionId(run.Job, Now, run.Suffix);
+                Executions.TryAdd(id, new ExecutionView(id, Trigger.Manual, known.Revision, []) { Outcome = Outcome.Succeeded });
+                return new JobReply.RunAccepted(id);
+            default:
+                throw new ArgumentOutOfRangeException(nameof(command), command, "The fake does not know this command.");
+        }
+    }
+
+    private JobReply Kill(JobCommand.Kill kill) => Executions.TryGetValue(kill.Execution, out var open) && open.Outcome is null
+        ? new JobReply.KillAccepted(kill.Execution, [.. open.Attempts.Select(a => a.Id.Node)])
+        : new JobReply.NotFound(kill.Job);
+
+    private JobReply.Accepted Put(JobCommand.Put put, JobView? known)
+    {
+        var definition = put.Definition;
+        if (put.Restores is not null) Deleted.Remove(put.Job);
+        var pause = known?.Pause ?? (put.Paused is { } asked ? asked with { At = Now } : null);
+        if (known is not null && known.Definition == definition && known.Pause == pause) return new JobReply.Accepted(JobChange.None, known.Revision, []);
+        var revision = (known?.Revision ?? 0) + 1;
+        var next = definition.NextDue(Now) is { } due ? ImmutableArray.Create(due) : [];
+        if (known is not null) Earlier[definition.Name] = Earlier.GetValueOrDefault(definition.Name, []).Insert(0, EarlierDefinition.Of(known.Revision, Now, known.Definition));
+        Keep(new JobView(definition, revision, known?.CreatedAt ?? Now, Now, pause, Now, next, known?.Open ?? [], known?.Last ?? []) { Counters = known?.Counters ?? Counters.None });
+        return new JobReply.Accepted(known is null ? JobChange.Created : JobChange.Updated, revision, Unreached);
+    }
+}

@@ -1,0 +1,25 @@
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Trust;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+
+namespace Dcron.Fixtures;
+
+/// <summary>The real rules over a cluster of the nodes a and b, which forgets every change.</summary>
+internal sealed class FakeTrust : ITrustClient
+{
+    private static readonly TrustState Book = new(
+        new ClusterTrust("c1", 1, Pem.Of([CertificateAuthority.Create("Test", FakeClient.Now).Certificate]), [Named("a"), Named("b")]),
+        [],
+        [new SeenCertificate("a", "4A", "Test", FakeClient.Now.AddDays(90), "Test")]);
+
+    public string Node => "b";
+
+    public Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel)
+    {
+        var (book, refusal) = TrustRules.Decide(Book, command, new TrustContext(FakeClient.Now, ["a", "b"], SharesStore: true));
+        return Task.FromResult(new TrustAnswer(book, refusal, []));
+    }
+
+    private static TrustedNode Named(string name) => new(name, name, NodeRoles.All, $"{name}:4053", $"{name}:8080");
+}

@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A page in Markdown: those under docs/, and each README.md.</summary>
+/// <param name="Path">From the root of the repository.</param>
+internal sealed partial record Page(string Path, string Text)
+{
+    public static readonly ImmutableArray<Page> All =
+        [Of("README.md"), .. ((string[])["docs", "src", "tests"]).SelectMany(folder => Files(folder, "*.md")).Select(Of)];
+
+    /// <summary>What stands in fences, with the language that they name.</summary>
+    public IEnumerable<(string Language, string Text)> Blocks =>
+        Fenced().Matches(Text).Select(block => (block.Groups["language"].Value, block.Groups["text"].Value));
+
+    /// <summary>All that stands in no fence.</summary>
+    public string Prose => Fenced().Replace(Text, "");
+
+    /// <summary>What stands between backticks in the prose.</summary>
+    public IEnumerable<string> Codes => Code().Matches(Prose).Select(code => code.Groups["text"].Value.Replace("\\|", "|", StringComparison.Ordinal));
+
+    /// <summary>Where links into the page may lead, as GitHub names its headings.</summary>
+    public IEnumerable<string> Anchors
+    {
+        get
+        {
+            var seen = new Dictionary<string, int>();
+            foreach (var heading in Heading().Matches(Prose).Select(heading => heading.Groups["text"].Value))
+            {
+                var text = Link().Replace(heading, "${text}").ToLowerInvariant();
+                var name = string.Concat(text.Where(c => char.IsLetterOrDigit(c) || c is ' ' or '-' or '_')).Replace(' ', '-');
+                seen[name] = seen.GetValueOrDefault(name) + 1;
+                yield return seen[name] == 1 ? name : $"{name}-{seen[name] - 1}";
+            }
+        }
+    }
+
+    /// <summary>Where its links and images lead, code left out.</summary>
+    public IEnumerable<string> Targets => Link().Matches(Code().Replace(Prose, "")).Select(link => link.Groups["target"].Value);
+
+    public static Page Of(string path) => new(path, File.ReadAllText(System.IO.Path.Combine(Repository.Root, path)));
+
+    /// <summary>Files below a folder, from the root of the repository; without what a build makes.</summary>
+    public static IEnumerable<string> Files(string folder, string pattern) =>
+        from file in Directory.EnumerateFiles(System.IO.Path.Combine(Repository.Root, folder), pattern, SearchOption.AllDirectories)
+        let path = System.IO.Path.GetRelativePath(Repository.Root, file).Replace('\\', '/')
+        where !path.Split('/').Any(part => part is "bin" or "obj")
+        select path;
+
+    /// <summary>Fails with all that was found to be wrong.</summary>
+    public static void AssertNone(IEnumerable<string> wrong)
+    {
+        var found = string.Join("\n", wrong);
+        Assert.True(found.Length == 0, found);
+    }
+
+    public override string ToString() => Path;
+
+    private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
+
+    [GeneratedRegex(@"^```(?<language>\w*)\n(?<text>.*?)^```$", Options | RegexOptions.Singleline, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Fenced();
+
+    [GeneratedRegex(@"(?<ticks>`+)(?<text>.+?)\k<ticks>(?!`)", Options, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Code();
+
+    [GeneratedRegex(@"^#+ (?<text>.+)$", Options, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"\[(?<text>[^\[\]]*)\]\((?<target>[^)\s]+)\)", Options, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Link();
+}

@@ -1,0 +1,33 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A company's authority for people: a root, and an intermediate one that signs.</summary>
+public sealed class PeopleAuthority
+{
+    private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
+    private static readonly X509Extension MaySign = X509BasicConstraintsExtension.CreateForCertificateAuthority();
+
+    private readonly X509Certificate2 root = Make("CN=Company", MaySign, null, 1, 900);
+    private readonly X509Certificate2 signer;
+
+    public PeopleAuthority() => signer = Make("CN=People", MaySign, root, 2, 800);
+
+    public string Chain => Pem.Of([root, signer]);
+
+    public X509Certificate2 Issue(string subject, byte serial = 3, int days = 700, bool serves = false)
+    {
+        OidCollection uses = serves ? [Chains.ClientUse, Chains.ServerUse] : [Chains.ClientUse];
+        return Make(subject, new X509EnhancedKeyUsageExtension(uses, critical: false), signer, serial, days);
+    }
+
+    private static X509Certificate2 Make(string subject, X509Extension use, X509Certificate2? by, byte serial, int days)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256) { CertificateExtensions = { use } };
+        var (start, end) = (Now.AddDays(-9), Now.AddDays(days));
+        return by is null ? request.CreateSelfSigned(start, end) : request.Create(by, start, end, [1, serial]).CopyWithPrivateKey(key);
+    }
+}

@@ -1,0 +1,28 @@
+using Google.Protobuf;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A message of Protocol Buffers, by the numbers of its fields.</summary>
+internal sealed class Proto(byte[] bytes)
+{
+    public IEnumerable<Proto> All(int field) => Values(field).Cast<ByteString>().Select(value => new Proto(value.ToByteArray()));
+
+    public Proto One(int field) => All(field).SingleOrDefault() ?? new Proto([]);
+
+    public string Text(int field) => Values(field).Cast<ByteString>().SingleOrDefault()?.ToStringUtf8() ?? "";
+
+    public string Hex(int field) => Convert.ToHexStringLower((Values(field).Cast<ByteString>().SingleOrDefault() ?? ByteString.Empty).Span);
+
+    public ulong Number(int field) => Values(field).Cast<ulong>().SingleOrDefault();
+
+    private IEnumerable<object> Values(int field)
+    {
+        using var input = new CodedInputStream(bytes);
+        while (input.ReadTag() is not 0 and var tag)
+        {
+            if (WireFormat.GetTagFieldNumber(tag) != field) input.SkipLastField();
+            else if (WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited) yield return input.ReadBytes();
+            else yield return WireFormat.GetTagWireType(tag) == WireFormat.WireType.Fixed64 ? input.ReadFixed64() : input.ReadUInt64();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using YamlDotNet.RepresentationModel;
+
+namespace Dcron.Fixtures;
+
+/// <summary>The queries of the dashboard and of the alert rules, each with the texts that name its labels.</summary>
+internal static class ShippedQueries
+{
+    private static readonly string[] OfPrometheus = ["job", "instance"];
+
+    public static List<(string Query, string Texts)> All()
+    {
+        var (board, rules) = (JsonElement.Parse(Page.Of("packaging/grafana/dcron.json").Text), new YamlStream());
+        rules.Load(new StringReader(Page.Of("packaging/prometheus/dcron.rules.yml").Text));
+        return
+        [
+            .. from panel in board.GetProperty("panels").EnumerateArray()
+               from target in panel.GetProperty("targets").EnumerateArray()
+               select ($"{target.GetProperty("expr")}", target.GetRawText()),
+            .. from variable in board.GetProperty("templating").GetProperty("list").EnumerateArray()
+               where variable.GetProperty("type").ValueEquals("query")
+               select ($"{variable.GetProperty("query")}", ""),
+            .. from rulesOf in (YamlSequenceNode)rules.Documents[0].RootNode["groups"]
+               from rule in (YamlSequenceNode)rulesOf["rules"]
+               select ($"{rule["expr"]}", $"{rule["annotations"]}"),
+        ];
+    }
+
+    /// <summary>The metrics, labels and values of labels that a query names, and that this answer of <c>/metrics</c> has not.</summary>
+    public static IEnumerable<string> Lacking(string scraped, string query, string texts)
+    {
+        const string grouping = @"\b(?:by|on) \(([^)]*)\)";
+        var labels = Find(query, grouping).SelectMany(m => m[1].Split(", ")).Concat(Find(texts, @"(?:\{\{|\$labels\.)(\w+)").Select(m => m[1])).ToList();
+        var bare = Regex.Replace(query, $@"{grouping}|\[[^]]*\]|\w+\(|\b(sum|min|max|and)\b|, job\)", " ", RegexOptions.ExplicitCapture, TimeSpan.FromHours(1));
+        return
+            from metric in Find(bare, @"([a-z]\w*)(\{[^}]*\})?")
+            let series = scraped.Split('\n').Where(line => line.StartsWith(metric[1] + "{", StringComparison.Ordinal)).ToList()
+            let values = from matcher in Find(metric[2], @"(\w+)[=!~]+""([^""]*)""")
+                         where !OfPrometheus.Contains(matcher[1])
+                         from value in matcher[2].Split('|')
+                         select $",{matcher[1]}=\"{value}\""
+            from wanted in labels.Except(OfPrometheus).Select(label => $",{label}=").Concat(values).Prepend("")
+            where !series.Exists(line => line.Replace('{', ',').Contains(wanted, StringComparison.Ordinal))
+            select metric[1] + wanted;
+    }
+
+    private static IEnumerable<string[]> Find(string text, string pattern) =>
+        Regex.Matches(text, pattern, RegexOptions.None, Regex.InfiniteMatchTimeout).Select(match => match.Groups.Values.Select(g => g.Value).ToArray());
+}

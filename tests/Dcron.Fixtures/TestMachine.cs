@@ -1,0 +1,105 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.CommandLine;
+using System.Text.Json;
+using Dcron.Core.Trust;
+using Dcron.Node;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hosting;
+using Microsoft.Extensions.Hosting;
+using Serilog;
+using Serilog.Core;
+using Serilog.Events;
+
+namespace Dcron.Fixtures;
+
+/// <summary>A home, a data folder and two ports of loopback, with both programs inside the test's process.</summary>
+internal sealed class TestMachine(string name) : IAsyncDisposable, ILogEventSink
+{
+    private readonly int[] ports = FreePorts.Next(2);
+    private readonly ConcurrentQueue<string> lines = [];
+    private IHost? host;
+
+    public string Home { get; } = Directory.CreateTempSubdirectory("dcron trust-").FullName;
+
+    public string Data => Path.Combine(Home, "data");
+
+    public int HttpPort => ports[0];
+
+    public int RemotingPort => ports[1];
+
+    public string Address => $"127.0.0.1:{HttpPort}";
+
+    public TimeProvider Clock { get; set; } = TimeProvider.System;
+
+    public NodeConfig Config { get; private set; } = null!;
+
+    public string Log => string.Join('\n', lines);
+
+    /// <summary>The options that keep it apart from the others.</summary>
+    public string[] Own => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
+
+    public static string TokenIn(CliRun run) => Done(run).Split().Single(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
+
+    public static string Done(CliRun run)
+    {
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run.Out;
+    }
+
+    public string TrustFile(string file) => Path.Combine(Data, "trust", file);
+
+    public async Task<CliRun> DcrondAsync(params string[] args)
+    {
+        var console = new InvocationConfiguration { Output = new StringWriter(), Error = new StringWriter(), ProcessTerminationTimeout = null };
+        var call = await NodeCommandLine.RunAsync(args, new Hashtable { ["HOME"] = Home }, console, Clock);
+        return new CliRun((int)call.Ended!, console.Output.ToString()!, console.Error.ToString()!);
+    }
+
+    public Task<CliRun> InitAsync(params string[] more) => DcrondAsync(["init", "--address", "127.0.0.1", "--name", name, .. Own, .. more]);
+
+    public Task<CliRun> JoinAsync(string address, string token, params string[] more) => DcrondAsync(["join", address, token, "--name", name, .. Own, .. more]);
+
+    public Task<CliRun> DcronAsync(string line, string input = "", params (string, string)[] variables) =>
+        CliRun.OfAsync(line.Split(' '), input, change: terminal => CliRun.With([("HOME", Home), .. variables])(terminal) with { Clock = Clock });
+
+    public async Task<JsonElement> JsonAsync(string line) => JsonElement.Parse(Done(await DcronAsync($"{line} -o json")));
+
+    public async Task<string> InviteAsync(string more = "") => TokenIn(await DcronAsync($"node invite {more}".TrimEnd()));
+
+    /// <param name="args">None: its node.conf.</param>
+    public async Task<NodeConfig> LoadAsync(params string[] args)
+    {
+        var call = await NodeCommandLine.RunAsync(args is [] ? ["--config", Path.Combine(Data, "node.conf")] : args, new Hashtable(), new(), Clock);
+        return Config = NodeConfig.Load(call.Files, call.Settings, new Hashtable());
+    }
+
+    /// <inheritdoc cref="LoadAsync"/>
+    public async Task StartAsync(params string[] args)
+    {
+        lines.Clear();
+        await LoadAsync(args);
+        var log = new LoggerConfiguration().MinimumLevel.Override("Microsoft", LogEventLevel.Warning).WriteTo.Sink(this).CreateLogger();
+        host = await InProcessNode.StartAsync(Config, log);
+        await UntilLoggedAsync("dcron is ready");
+    }
+
+    public Task UntilLoggedAsync(string text) => UntilAsync($"logs '{text}'", () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal)));
+
+    public Task UntilAsync(string what, Func<Task<bool>> holds) => Until.TrueAsync($"{name} {what}", holds, () => Log);
+
+    public async Task StopAsync()
+    {
+        using var running = host;
+        host = null;
+        if (running is not null) await running.StopAsync();
+    }
+
+    public void Emit(LogEvent logEvent) => lines.Enqueue($"{logEvent.Timestamp:mm:ss.f} {logEvent.RenderMessage()} {logEvent.Exception}");
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        await Folders.DeleteAsync(Home);
+    }
+}

@@ -1,0 +1,201 @@
+using Akka.Configuration;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Settings;
+using Dcron.Core.Nodes;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+using Dcron.Node.Hosting;
+using Dcron.Node.Logging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Serilog;
+using Serilog.Core;
+using Serilog.Events;
+
+namespace Dcron.Node.Tests.Configuration;
+
+public sealed class ReloadSpec : IDisposable
+{
+    private const string Start = """
+        dcron.node.tags { dc = eu, disk = ssd }
+        dcron.limits { cluster = 5, labels { "pool=db" = 1 } }
+        dcron.executor.allow-by-label { "team=web" { users = [web] } }
+        """;
+
+    private readonly Loading loading = new Loading().Config("single.conf").WithFile("node.conf", Start).Set("dcron.executor.connectors=off");
+    private readonly List<string> lines = [];
+    private readonly NodeConfig started;
+    private readonly LogLevels levels;
+    private readonly Logger log;
+    private readonly Reloader reloader;
+
+    public ReloadSpec()
+    {
+        started = loading.Load();
+        levels = new LogLevels(started);
+        log = new LoggerConfiguration().MinimumLevel.ControlledBy(levels.Own).WriteTo.Sink(new Sink(lines)).CreateLogger();
+        reloader = new Reloader(started, loading.Load, levels, log);
+    }
+
+    public void Dispose()
+    {
+        log.Dispose();
+        loading.Dispose();
+    }
+
+    [Fact]
+    public void Replaces_whole_sections_so_that_removed_keys_are_gone()
+    {
+        var host = BuildHost();
+
+        Reload("dcron.node.tags.dc = us\ndcron.executor.allow.kinds = [noop]");
+
+        Assert.Equal(["dc=us"], host.Value.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
+        Assert.Empty(DcronSettings.From(host.Value.Hocon).Limits.All);
+        Assert.Empty(RunnerSettings.Read(host.Value.Hocon).AllowByLabel);
+        Assert.Equal(["noop"], RunnerSettings.Read(host.Value.Hocon).Allow["kinds"]);
+    }
+
+    [Fact]
+    public void The_host_after_a_handover_joins_with_the_roles_of_a_restarted_node_and_keeps_the_adjusted_store_settings()
+    {
+        const string key = "akka.persistence.journal.sql.auto-initialize";
+        var adjusted = started with { Hocon = ConfigurationFactory.ParseString($"{key} = adjusted").WithFallback(started.Hocon) };
+        Reload("dcron.node.tags.dc = us\ndcron.limits.cluster = 7\ndcron.alerts.webhook.url = \"http://127.0.0.1:1/\"");
+
+        var next = BuildHost(adjusted).Value;
+
+        Assert.Equal(loading.Load().Hocon.GetStringList(TrustSettings.RolesKey), next.Hocon.GetStringList(TrustSettings.RolesKey));
+        Assert.Equal((7, "webhook"), (DcronSettings.From(next.Hocon).Limits.Cluster, Assert.Single(next.Alerts.Policy.Channels).Name));
+        Assert.Equal(("adjusted", started.Name), (next.Hocon.GetString(key), DcronSettings.From(next.Hocon).NodeName));
+    }
+
+    [Fact]
+    public void Names_applied_and_pending_settings_without_their_values_until_the_restart()
+    {
+        var host = BuildHost();
+        const string edited = Start + "\ndcron.alerts.slack.url = \"http://127.0.0.1:1/SECRET\"\ndcron.http.port = 9\ndcron.scheduler.arm-ahead = 20s";
+
+        Reload(edited);
+        Reload(edited);
+
+        const string done = "Reloaded the configuration", pending = "Restart the node to apply dcron.http.port, dcron.scheduler.arm-ahead";
+        Assert.Equal([$"{done} and applied dcron.alerts.slack.url", pending, $"{done}: no reloadable setting has changed", pending], lines);
+        Assert.Equal((started.Http, TimeSpan.FromSeconds(15)), (host.Value.Http, DcronSettings.From(host.Value.Hocon).ArmAhead));
+        Assert.Equal("15s", ConfigReload.AgreedOf(host.Value)["dcron.scheduler.arm-ahead"]);
+        Assert.Equal($"{pending}.", host.Value.ReloadProblem);
+
+        Reload(Start);
+        Assert.Null(host.Value.ReloadProblem);
+    }
+
+    [Theory]
+    [InlineData("dcron.limits.cluster = many\ndcron.http.prot = 1", "dcron.limits.cluster: 'many'", "did you mean dcron.http.port?")]
+    [InlineData("dcron.limits {", "node.conf", "{")]
+    public void Rejects_an_invalid_file_with_its_causes_and_changes_nothing(string text, string cause, string other)
+    {
+        var host = BuildHost();
+
+        Reload("dcron.node.tags.dc = us\ndcron.log.level = debug\n" + text);
+
+        Assert.All(["Reload failed", cause, other], part => Assert.Contains(part, Assert.Single(lines), StringComparison.Ordinal));
+        Assert.Equal(started, host.Value with { ReloadProblem = null });
+        Assert.Equal(started, BuildHost().Value with { ReloadProblem = null });
+        Assert.Equal(LogEventLevel.Information, levels.Own.MinimumLevel);
+    }
+
+    [Fact]
+    public void Publishes_a_rejection_also_after_a_handover_until_a_reload_succeeds()
+    {
+        BuildHost();
+        Reload(Start + "\ndcron.limits.cluster = \"password=SECRET\"");
+        var (actors, host) = (new ReloadedSettings(), BuildHost());
+        var built = host.Value;
+
+        ReloadHosting.Apply(built, built, actors);
+        var rejected = actors.Profile.Value!;
+        Assert.Contains("dcron.limits.cluster: 'password=***", rejected.ReloadProblem, StringComparison.Ordinal);
+        Assert.Same(started.Tags, rejected.Tags);
+        Assert.Equal((null, null), (actors.Limits.Value, actors.Runners.Value));
+
+        Reload(Start);
+        ReloadHosting.Apply(built, host.Value, actors);
+        Assert.Equal((rejected.Revision + 1, null), (actors.Profile.Value!.Revision, actors.Profile.Value.ReloadProblem));
+        Assert.Null(BuildHost().Value.ReloadProblem);
+    }
+
+    [Fact]
+    public void Rejects_tags_that_are_too_large_for_a_link()
+    {
+        Reload(string.Join('\n', Enumerable.Range(0, 130).Select(i => $"dcron.node.tags.t{i} = {new string('x', 128)}")));
+
+        Assert.Contains("tags exceed 16000 bytes", Assert.Single(lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Rejects_the_defaults_that_are_left_when_the_node_file_is_gone()
+    {
+        var joined = loading.Load();
+        joined.Given.Set(TrustSettings.ClusterKey, "c1", "node.conf");
+
+        Assert.Equal(TrustSettings.ClusterKey, Assert.Single(Assert.Throws<ConfigException>(() => ConfigReload.Check(joined, started)).Problems).Field);
+    }
+
+    [Fact]
+    public void Keeps_the_tag_of_the_connectors_that_were_loaded_at_the_start()
+    {
+        var loaded = started with { Tags = started.Tags.Add(ConnectorTag.Name, ConnectorTag.Value) };
+
+        Assert.Same(loaded.Tags, ConfigReload.Merge(loaded, started).Tags);
+        Assert.Same(started.Tags, ConfigReload.Merge(started, loaded).Tags);
+    }
+
+    [Fact]
+    public void Logs_a_level_change_in_either_direction()
+    {
+        Reload(Start + "\ndcron.log.level = error");
+        Assert.Equal((LogEventLevel.Error, LogEventLevel.Error), (levels.Own.MinimumLevel, levels.Akka.MinimumLevel));
+        Reload(Start + "\ndcron.log.level = debug");
+
+        Assert.Equal((LogEventLevel.Debug, LogEventLevel.Debug), (levels.Own.MinimumLevel, levels.Akka.MinimumLevel));
+        Assert.Equal(Enumerable.Repeat("Reloaded the configuration and applied dcron.log.level", 2), lines);
+    }
+
+    [Fact]
+    public void Passes_only_what_has_changed_to_the_actors()
+    {
+        var (actors, host) = (new ReloadedSettings(), BuildHost());
+
+        Reload(Start + "\ndcron.log.level = debug");
+        ReloadHosting.Apply(started, host.Value, actors);
+        Assert.Equal((null, null, null), (actors.Profile.Value, actors.Limits.Value, actors.Runners.Value));
+
+        Reload(Start + "\ndcron.limits.cluster = 7\ndcron.executor.limits.cpu-time = 9s");
+        ReloadHosting.Apply(started, host.Value, actors);
+        Assert.Equal(("7", 7), (actors.Profile.Value!.Settings["dcron.limits.cluster"], actors.Limits.Value!.Cluster));
+        Assert.Equal(9, actors.Runners.Value!.Limits.CpuSeconds);
+    }
+
+    private void Reload(string text)
+    {
+        loading.Write("node.conf", text);
+        reloader.Reload();
+    }
+
+    private Reloadable<NodeConfig> BuildHost(NodeConfig? config = null)
+    {
+        using var host = reloader.Build(config ?? started, current =>
+        {
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddSingleton(new Reloadable<NodeConfig>(current));
+            return builder.Build();
+        });
+        return host.Services.GetRequiredService<Reloadable<NodeConfig>>();
+    }
+
+    private sealed class Sink(List<string> lines) : ILogEventSink
+    {
+        public void Emit(LogEvent logEvent) => lines.Add(logEvent.RenderMessage());
+    }
+}

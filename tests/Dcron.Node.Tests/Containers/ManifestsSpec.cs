@@ -1,0 +1,104 @@
+using Dcron.Core.Primitives;
+using Dcron.Core.Trust;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+using Dcron.Node.Hosting;
+using k8s.Models;
+using static Dcron.Fixtures.Deployment;
+
+namespace Dcron.Node.Tests.Containers;
+
+/// <summary>Manifests and compose file, read strictly, and their very arguments, variables and files put before the reader of dcrond.</summary>
+public sealed class ManifestsSpec
+{
+    [Fact]
+    public async Task Pods_are_secured_nodes_with_the_ports_and_the_time_that_they_need()
+    {
+        using var deployment = new Deployment("kubernetes");
+        await deployment.CertifyAsTheManualSaysAsync();
+        var set = All<V1StatefulSet>().Single();
+        var executor = await CheckAsync(Executor, $"{All<V1Deployment>().Single().Name()}-6f7d9c5b8-x2x7k");
+
+        Assert.True(executor is { FindsSeeds: true, StandsAlone: false, Roles: ["executor"] });
+        Assert.Equal(3, set.Spec.Replicas);
+        Assert.True(All<V1Service>().Single(service => service.Name() == set.Spec.ServiceName).Spec is { ClusterIP: "None", PublishNotReadyAddresses: true });
+        for (var i = 0; i < set.Spec.Replicas; i++)
+        {
+            var scheduler = await CheckAsync(Scheduler, $"{set.Name()}-{i}");
+            Assert.True(scheduler is { KeepsList: true, FindsSeeds: false, Roles: ["scheduler", "api"] });
+            Assert.Equal($"{scheduler.Name}.{set.Spec.ServiceName}", NodeAddress.HostOf(scheduler.Given));
+            Assert.Null(executor.Trust!.Check(scheduler.Trust!.Certificate, host: "dcron.dcron.svc").Refusal);
+        }
+
+        Assert.False(NodeCredentials.Names(executor.Trust!.Certificate, "dcron.dcron.svc"));
+
+        async Task<NodeConfig> CheckAsync(V1PodTemplateSpec pod, string name)
+        {
+            var (config, container) = (await deployment.Pod(pod, name).LoadAsync(), pod.Spec.Containers[0]);
+            CheckNode(config, pod.Spec.TerminationGracePeriodSeconds!.Value);
+            (string, int)[] opened = [("https", config.Http.Port), ("remoting", config.RemotingPort), ("probes", config.Hocon.GetInt("dcron.probes.port"))];
+            Assert.Equal(config.Has("api") ? opened : opened[1..], container.Ports.Select(port => (port.Name, port.ContainerPort)));
+            Assert.Single(All<V1PodDisruptionBudget>(), budget => budget.Spec.Selector.MatchLabels.All(pod.Metadata.Labels.Contains));
+            return config;
+        }
+    }
+
+    [Fact]
+    public void Services_lead_to_scheduler_nodes_and_executors_may_only_list_pods()
+    {
+        var (binding, role) = (All<V1RoleBinding>().Single(), All<V1Role>().Single());
+
+        Assert.All(All<V1Service>(), service => Assert.Equal(Scheduler.Metadata.Labels, service.Spec.Selector));
+        Assert.Equal((role.Name(), Executor.Spec.ServiceAccountName), (binding.RoleRef.Name, binding.Subjects.Single().Name));
+        Assert.Equal(All<V1ServiceAccount>().Single().Name(), Executor.Spec.ServiceAccountName);
+        Assert.True(role.Rules is [{ ApiGroups: [""], Resources: ["pods"], Verbs: ["list"] }]);
+    }
+
+    [Fact]
+    public async Task Services_of_the_compose_file_are_secured_nodes_that_know_where_the_others_are()
+    {
+        using var deployment = new Deployment("compose");
+        await deployment.CertifyAsync(Items(Compose["services"]["certify"]["command"]).Skip(2).Select(word => $"{word}"));
+        var executor = await CheckAsync("executor");
+
+        Assert.Equal($"executor-{Environment.MachineName.ToLowerInvariant()}", executor.Name);
+        Assert.Equal(3, executor.Seeds.Length);
+        foreach (var seed in executor.Seeds)
+        {
+            var scheduler = await CheckAsync(seed.Split(':')[0]);
+            Assert.Equal((seed, true), (scheduler.RemotingAddress, scheduler.KeepsList));
+        }
+
+        async Task<NodeConfig> CheckAsync(string name)
+        {
+            var (config, service) = (await deployment.Service(name).LoadAsync(), Compose["services"][name]);
+            CheckNode(config, long.Parse($"{service["stop_grace_period"]}".TrimEnd('s')));
+            Assert.Contains($":{config.Hocon.GetInt("dcron.probes.port")}/health/ready", $"{service["healthcheck"]["test"]}");
+            return config;
+        }
+    }
+
+    [Fact]
+    public void Both_name_the_image_of_this_version()
+    {
+        Assert.Equal(Release.Version, $"{Kustomization["images"][0]["newTag"]}");
+        Assert.Contains($"dcron:{Release.Version}}}", $"{Compose["services"]["executor"]["image"]}");
+    }
+
+    [Fact]
+    public void No_node_begins_a_cluster_by_what_Kubernetes_says()
+    {
+        using var api = new Loading().Set("dcron.cluster.kubernetes.selector=app=dcron", "akka.cluster.roles=api", "dcron.cluster.alone=on");
+        using var onSqlite = new Loading().Config("scheduler.conf").Set("dcron.cluster.kubernetes.selector=app=dcron");
+
+        Assert.False(api.Load().StandsAlone);
+        Assert.Contains("akka.cluster.seed-nodes", Assert.Single(onSqlite.Problems()));
+    }
+
+    private static void CheckNode(NodeConfig config, long graceSeconds)
+    {
+        Assert.True(config is { Trust: not null, Access: { Required: true, OpenMetrics: false }, AllowInsecure: false });
+        Assert.Empty(config.Warnings);
+        Assert.InRange((config.DrainTimeout + NodeHost.ShutdownMargin).TotalSeconds, 0, graceSeconds);
+    }
+}

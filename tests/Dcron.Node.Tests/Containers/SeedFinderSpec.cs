@@ -1,0 +1,31 @@
+using System.Net;
+using System.Net.Sockets;
+using Dcron.Node.Discovery;
+using Serilog.Core;
+
+namespace Dcron.Node.Tests.Containers;
+
+public sealed class SeedFinderSpec
+{
+    [Fact]
+    public async Task A_member_does_not_dial_a_pod_that_has_not_answered()
+    {
+        // A scheduler node of 0.1.0 closes the connection of a link, and is joined by the address of its pod.
+        using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
+        listener.Start();
+        var (old, starting) = ($"{listener.LocalEndpoint}", $"127.0.0.1:{FreePorts.Next()}");
+        using var loading = new Loading();
+        var config = loading.Load();
+        var finder = new SeedFinder(
+            config.Seeds, config.Trust, () => Task.FromResult<IReadOnlyList<string>>([old, starting]), Logger.None, TimeProvider.System);
+
+        await Until.TrueAsync("a pod can be joined", () =>
+        {
+            while (listener.Pending()) listener.AcceptSocket().Dispose();
+            return !finder.Joinable().IsEmpty;
+        });
+
+        Assert.Equivalent(new[] { old, starting }, finder.Latest(), strict: true);
+        Assert.DoesNotContain(starting, finder.Joinable());
+    }
+}

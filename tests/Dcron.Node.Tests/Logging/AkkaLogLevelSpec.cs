@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Hosting;
+using Dcron.Actors.Primitives;
+using Dcron.Node.Configuration;
+using Dcron.Node.Logging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Serilog;
+using Serilog.Core;
+using LogEvent = Serilog.Events.LogEvent;
+
+namespace Dcron.Node.Tests.Logging;
+
+public sealed class AkkaLogLevelSpec
+{
+    // The log takes every level here, so it shows what reaches the logger's mailbox.
+    [Fact]
+    public async Task Debug_events_reach_the_logger_only_while_the_level_is_debug()
+    {
+        using var loading = new Loading().Config("single.conf");
+        var (config, sink) = (new Reloadable<NodeConfig>(loading.Load()), new Sink());
+        await using var log = new LoggerConfiguration().MinimumLevel.Debug().WriteTo.Sink(sink).CreateLogger();
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(config).AddAkka("levels", (akka, services) => akka.WithNodeLog(log, services));
+        using var host = builder.Build();
+        await host.StartAsync(TestContext.Current.CancellationToken);
+        var adapter = host.Services.GetRequiredService<ActorSystem>().Log;
+
+        adapter.Debug("probe at the start");
+        foreach (var level in (string[])["debug", "info"])
+        {
+            config.Set(config.Value with { LogLevel = level });
+            adapter.Debug("probe at {0}", level);
+        }
+
+        adapter.Info("probe end");
+
+        await Until.TrueAsync("the last line is logged", () => sink.Lines.Contains("probe end"));
+        await host.StopAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(["probe at debug", "probe end"], sink.Lines.Where(line => line.StartsWith("probe", StringComparison.Ordinal)));
+    }
+
+    private sealed class Sink : ILogEventSink
+    {
+        public ConcurrentQueue<string> Lines { get; } = new();
+
+        public void Emit(LogEvent logEvent) => Lines.Enqueue(logEvent.RenderMessage());
+    }
+}

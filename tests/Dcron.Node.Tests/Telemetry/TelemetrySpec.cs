@@ -1,0 +1,144 @@
+using System.Net;
+using System.Net.Sockets;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+using Dcron.Node.Telemetry;
+using Serilog;
+
+namespace Dcron.Node.Tests.Telemetry;
+
+/// <summary>Settings and the log. Traces and metrics of real nodes are in PodsSpec.</summary>
+public sealed class TelemetrySpec
+{
+    private const string Otlp = "OTEL_EXPORTER_OTLP_", Variable = $"{Otlp}ENDPOINT=http://v", Setting = "endpoint=http://s/otlp/";
+
+    [Theory]
+    [InlineData("  ")]
+    [InlineData("  ", Variable, "OTEL_SDK_DISABLED=TRUE")]
+    [InlineData("http://v/v1/traces http://v/v1/metrics http://v/v1/logs", Variable)]
+    [InlineData("http://s/otlp/v1/traces  ", Variable, Setting, "metrics=off", "OTEL_LOGS_EXPORTER=none")]
+    [InlineData(" http://m/in ", $"{Otlp}METRICS_ENDPOINT=http://m/in")]
+    [InlineData("http://v/ http://v/ http://v/v1/logs", Variable, $"{Otlp}PROTOCOL=grpc", $"{Otlp}LOGS_PROTOCOL=http/protobuf")]
+    public void Signals_go_where_settings_say_or_else_variables(string expected, params string[] given)
+    {
+        var telemetry = Load(given).Telemetry;
+
+        Assert.Equal(expected, $"{telemetry?.Traces?.Endpoint} {telemetry?.Metrics?.Endpoint} {telemetry?.Logs?.Endpoint}");
+    }
+
+    [Theory]
+    [InlineData(1.0)]
+    [InlineData(0.0, "OTEL_TRACES_SAMPLER=always_off")]
+    [InlineData(0.25, "OTEL_TRACES_SAMPLER=parentbased_traceidratio", "OTEL_TRACES_SAMPLER_ARG=0.25")]
+    [InlineData(0.5, "OTEL_TRACES_SAMPLER=always_off", "sample-ratio=0.5")]
+    public void Samples_as_it_is_told(double ratio, params string[] given) => Assert.Equal(ratio, Load([Variable, .. given]).Telemetry!.SampleRatio);
+
+    [Theory]
+    [InlineData($"{Otlp}TRACES_PROTOCOL=http/json")]
+    [InlineData($"{Otlp}LOGS_ENDPOINT=collector:4317")]
+    [InlineData("OTEL_TRACES_SAMPLER=xray")]
+    public void A_variable_that_is_meant_for_others_warns_and_keeps_no_node_from_starting(string variable) =>
+        Assert.Contains(variable.Split('=')[0], Assert.Single(Load(Variable, variable).Warnings));
+
+    [Fact]
+    public void Wrong_settings_are_refused_all_at_once()
+    {
+        var problems = Assert.Throws<ConfigException>(() => Load("endpoint=c:4318", "protocol=udp", "sample-ratio=NaN", "headers=Bearer hush")).Problems;
+
+        Assert.Equal(["endpoint", "headers", "protocol", "sample-ratio"], problems.Select(problem => problem.Field.Split('.')[^1]));
+        Assert.DoesNotContain("hush", string.Concat(problems));
+    }
+
+    [Fact]
+    public void Credentials_are_not_printed_and_go_to_their_own_collector_alone()
+    {
+        Assert.DoesNotContain("hush", Load(Setting, "headers=key=hush").Printed);
+        Assert.Equal("key=hush", Load(Setting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
+        Assert.Null(Load(Setting, Variable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
+    }
+
+    [Fact]
+    public async Task The_log_arrives_with_its_passwords_masked()
+    {
+        await using var collector = new Collector();
+        await collector.StartAsync();
+        await using var export = OfLogs(collector.Http);
+        await using var log = new LoggerConfiguration().WriteTo.Sink(export.Lines).CreateLogger();
+        export.Start(log);
+
+        log.Warning(new IOException("https://me:hush@db"), "No store at {Where}", "Host=db;Password=hush");
+
+        await Until.TrueAsync("it arrives", () => collector.Logs.Contains(("named", "Warning", "No store at Host=db;Password=***")));
+        Assert.Contains("https://me:***@db", string.Concat(collector.Bodies));
+        Assert.DoesNotContain("hush", string.Concat(collector.Bodies));
+    }
+
+    [Fact]
+    public async Task A_batch_is_sent_again_after_a_temporary_refusal()
+    {
+        await using var collector = new Collector();
+        collector.Refusals.Enqueue(503);
+        collector.Refusals.Enqueue(429);
+        await collector.StartAsync();
+        await using var export = OfLogs(collector.Http);
+        await using var log = new LoggerConfiguration().WriteTo.Sink(export.Lines).CreateLogger();
+        export.Start(Serilog.Core.Logger.None);
+
+        log.Information("only once");
+
+        await Until.TrueAsync("it arrives", () => collector.Logs.Any(line => line.Body == "only once"));
+        Assert.Empty(collector.Refusals);
+    }
+
+    [Fact]
+    public async Task A_collector_that_never_answers_holds_up_neither_the_log_nor_the_end()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var export = OfLogs($"http://{silent.LocalEndpoint}");
+        await using var log = new LoggerConfiguration().WriteTo.Sink(export.Lines).CreateLogger();
+        export.Start(log);
+        log.Information("the first");
+        await Until.TrueAsync("an export hangs", silent.Pending);
+
+        var done = Task.Run(async () =>
+        {
+            for (var line = 0; line < 5000; line++) log.Information("more than its queue holds");
+            await export.DisposeAsync();
+        });
+
+        await Until.TrueAsync("it has ended", () => done.IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public void The_check_of_the_shipped_queries_sees_what_is_wrong()
+    {
+        const string query = """sum by (job, kind) (rate(ends_total{job="$job", outcome=~"Lost|lost"}[5m])) / gone""";
+
+        Assert.Equal(
+            ["ends_total,kind=", "ends_total,outcome=\"lost\"", "gone", "gone,kind=", "gone,outcome="],
+            ShippedQueries.Lacking("""ends_total{outcome="Lost"} 1""", query, "{{outcome}}"));
+        Assert.InRange(ShippedQueries.All().Count, 30, int.MaxValue);
+    }
+
+    private static OtlpExport OfLogs(string endpoint)
+    {
+        var config = Load(
+            $"endpoint={endpoint}", "traces=off", "metrics=off", $"headers={Collector.Header}", $"{Otlp}TIMEOUT=600000", "OTEL_BLRP_SCHEDULE_DELAY=50",
+            "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=named");
+        return new OtlpExport(config, config.Telemetry!);
+    }
+
+    // Variables in capitals, settings without their section.
+    private static NodeConfig Load(params string[] given)
+    {
+        using var loading = new Loading();
+        foreach (var one in given)
+        {
+            if (char.IsLower(one[0])) loading.Set($"dcron.telemetry.{one}");
+            else loading.Environment(one.Split('=')[0], one.Split('=', 2)[1]);
+        }
+
+        return loading.Load();
+    }
+}

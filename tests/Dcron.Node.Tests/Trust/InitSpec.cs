@@ -1,0 +1,151 @@
+using System.Net;
+using Dcron.Core.Primitives;
+using Dcron.Core.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Node.Trust;
+using static Dcron.Fixtures.TestMachine;
+
+namespace Dcron.Node.Tests.Trust;
+
+public sealed class InitSpec : IAsyncDisposable
+{
+    private readonly TestMachine machine = new("a");
+
+    [Fact]
+    public async Task Writes_private_files_without_the_token_and_changes_nothing_the_second_time()
+    {
+        Assert.True(Token.TryParse(TokenIn(await machine.InitAsync()), out var token, out _));
+        var written = Written();
+
+        Assert.Matches("(?s)already belongs to node .*; nothing was changed.*dcrond admin-token", Done(await machine.InitAsync("--store", "etcd")));
+        Assert.Equal(written, Written());
+        Assert.DoesNotContain(token.Secret, written, StringComparison.Ordinal);
+        if (OperatingSystem.IsWindows()) return;
+        foreach (var file in new[] { machine.TrustFile("node.pem"), machine.TrustFile("authority.pem"), Path.Combine(machine.Data, "node.conf") })
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
+    }
+
+    [Theory]
+    [InlineData("--address host1:8080", 64, "without a port")]
+    [InlineData("--address 0.0.0.0", 64, "not a valid address for a single machine")]
+    [InlineData("--store redis", 64, "postgresql")]
+    [InlineData("--store postgresql", 78, "dcron.postgresql.connection-string")]
+    [InlineData("--store etcd --set dcron.store.etcd.program=/nowhere/etcd", 78, "/nowhere/etcd")]
+    [InlineData("--set dcron.http.prot=1", 78, "did you mean dcron.http.port")]
+    [InlineData("--set dcron.http.port=0", 78, "cannot be 0")]
+    [InlineData("--set dcron.trust.lifetime=1s", 78, "1m to 825d")]
+    [InlineData("--config executor.conf", 78, "must have the scheduler role")]
+    public async Task Says_what_is_wrong_and_leaves_nothing(string options, int code, string said)
+    {
+        var run = await machine.InitAsync(options.Split(' '));
+
+        Assert.Matches(said, run.Error);
+        Assert.Equal(code, run.ExitCode);
+        Assert.Empty(Directory.GetFileSystemEntries(machine.Home));
+    }
+
+    [Fact]
+    public async Task Makes_a_node_that_the_unit_for_systemd_starts_and_that_may_leave_loopback()
+    {
+        var unit = await File.ReadAllLinesAsync(Path.Combine(Repository.Root, "packaging", "dcrond.service"));
+        var args = unit.Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal)).Split(' ').Skip(1)
+            .Select(word => word.Replace("/var/lib/dcron", machine.Data, StringComparison.Ordinal).Replace("/etc", machine.Home, StringComparison.Ordinal));
+        Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync([.. args])).ExitCode);
+        Done(await machine.InitAsync());
+
+        var config = await machine.LoadAsync([.. args, "--set", "dcron.http.host=0.0.0.0"]);
+
+        Assert.Equal(("a", IPAddress.Any, true, true), (config.Name, config.Http.Address, config.ServesHttps, config.Access.Required));
+    }
+
+    [Fact]
+    public async Task Makes_a_node_that_does_not_start_without_its_own_certificate()
+    {
+        await using var other = new TestMachine("a");
+        Done(await machine.InitAsync());
+        Done(await other.InitAsync());
+
+        Assert.Matches("certificate was issued to a", await ProblemAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
+        Assert.Matches("belongs to another cluster", await ProblemAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
+        File.Copy(other.TrustFile("node.pem"), machine.TrustFile("node.pem"), overwrite: true);
+        Assert.Matches("node.pem.*an untrusted CA", await ProblemAsync());
+        await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "{}");
+        Assert.Matches("cluster.json cannot be used", await ProblemAsync());
+        Directory.Delete(machine.TrustFile(""), recursive: true);
+        Assert.Matches("node.pem is missing", await ProblemAsync("--data-dir", machine.Data));
+    }
+
+    [Theory]
+    [InlineData("new", false, true)]
+    [InlineData("chosen", false, false)]
+    [InlineData("existing", true, true)]
+    public async Task Lets_jobs_inherit_a_minimal_environment_on_a_new_node_only(string node, bool inheritsAll, bool inheritsPath)
+    {
+        const string key = "dcron.executor.inherit-environment";
+        if (node == "existing") File.Create(Path.Combine(Directory.CreateDirectory(machine.Data).FullName, "a.starts")).Dispose();
+        Done(await machine.InitAsync(node == "chosen" ? ["--set", $"{key}=LANG"] : []));
+
+        var listed = (await machine.LoadAsync()).Hocon.GetStringList(key);
+
+        Assert.Equal((inheritsAll, inheritsPath), (listed.Contains("*"), listed.Contains("*") || listed.Contains("PATH")));
+    }
+
+    [Theory]
+    [InlineData("", "", "adopt")]
+    [InlineData("", "dcron.executor.orphans=wait", "wait")]
+    [InlineData("", "akka.cluster.roles=scheduler,api", "kill")]
+    [InlineData("dcron.executor.orphans = kill", "", "kill")]
+    public async Task Turns_adoption_on_for_an_executor_unless_the_settings_choose(string inFile, string option, string orphans)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows cannot adopt commands.");
+        Done(await machine.InitAsync(["--config", await FileWithAsync(inFile), .. option == "" ? [] : new[] { "--set", option }]));
+
+        Assert.Equal(orphans, (await machine.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
+    }
+
+    [Fact]
+    public async Task Keeps_a_full_environment_that_a_file_asks_for()
+    {
+        Done(await machine.InitAsync("--config", await FileWithAsync("dcron.executor.inherit-environment = [\"*\"]")));
+
+        Assert.Equal(["*"], (await machine.LoadAsync()).Hocon.GetStringList("dcron.executor.inherit-environment"));
+    }
+
+    private async Task<string> FileWithAsync(string line)
+    {
+        var file = Path.Combine(machine.Home, "own.conf");
+        await File.WriteAllTextAsync(file, $"include \"single.conf\"\n{line}\n");
+        return file;
+    }
+
+    [Fact]
+    public async Task Makes_a_node_on_SQLite_that_waits_for_none_of_its_old_seeds()
+    {
+        Done(await machine.InitAsync("--set", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.2:4053"));
+
+        Assert.True((await machine.LoadAsync()).StandsAlone);
+    }
+
+    [Theory]
+    [InlineData("host1", "dcron.postgresql.connection-string=Host=localhost:5433;Database=dcron", false)]
+    [InlineData("host1", "dcron.postgresql.connection-string=server=/var/run/postgresql", false)]
+    [InlineData("host1", "akka.persistence.etcd.endpoints=http://127.0.0.1:2379", false)]
+    [InlineData("host1", "dcron.postgresql.connection-string=Host=db", true)]
+    [InlineData("127.0.0.1", "dcron.postgresql.connection-string=Host=localhost", true)]
+    public void Hands_a_store_on_loopback_to_no_other_machine(string host, string setting, bool handedOn)
+    {
+        using var loading = new Loading();
+        var (own, key) = (loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load(), setting.Split('=')[0]);
+
+        var shared = SharedSettings.For(new TrustedNode("b", "key", ["scheduler"], "", ""), own, new ClusterTrust("c1", 1, "", []));
+
+        Assert.Equal((handedOn, !handedOn), (shared.Find(key) is not null, SharedSettings.LocalOf(own).Contains(key)));
+    }
+
+    public ValueTask DisposeAsync() => machine.DisposeAsync();
+
+    private async Task<string> ProblemAsync(params string[] args) => (await Assert.ThrowsAsync<ConfigException>(() => machine.LoadAsync(args))).Message;
+
+    private string Written() =>
+        string.Concat(Directory.GetFiles(machine.Data, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(File.ReadAllText));
+}

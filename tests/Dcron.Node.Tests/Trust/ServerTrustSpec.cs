@@ -1,0 +1,29 @@
+using System.Net.Security;
+using Dcron.Cli.Api;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Trust;
+
+namespace Dcron.Node.Tests.Trust;
+
+public sealed class ServerTrustSpec
+{
+    private static readonly Terminal Nowhere = new(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
+    private static readonly string Foreign = Token.New("api", Fingerprints.Of("other"u8)).Text;
+
+    [Theory]
+    [InlineData("api", false, true)]
+    [InlineData("executor", false, false)]
+    [InlineData("api", true, false)]
+    public void Asks_a_node_for_role_and_cluster_also_where_the_machine_knows_its_authority(string role, bool foreign, bool believed)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        var shown = Pem.WithKey(CertificateAuthority.Create("Ours", now).IssuePem(new NodeIdentity("c1", "a", [role]), [], now, CertificateAuthority.Lifetime));
+
+        Assert.Equal(believed, new ServerTrust(new Uri("https://localhost"), foreign ? Foreign : null, Nowhere).Accepts(shown, null, SslPolicyErrors.None));
+    }
+
+    [Fact]
+    public void Sends_no_token_of_a_cluster_over_the_network_in_plain_text() =>
+        Assert.Matches("Use https://host1", Assert.Throws<Failure>(() => new ServerTrust(new Uri("http://host1"), Foreign, Nowhere)).Message);
+}

@@ -1,8 +1,0 @@
-namespace Dcron.Packages.Tests;
-
-internal static class Manual
-{
-    /// <summary>What a page has in fences that name this language.</summary>
-    public static IReadOnlyList<string> Blocks(string page, string language) =>
-        [.. File.ReadAllText(Repository.PathOf(page)).ReplaceLineEndings("\n").Split($"```{language}\n").Skip(1).Select(rest => rest.Split("```")[0])];
-}

@@ -1,0 +1,45 @@
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+
+namespace Dcron.Storage.Tests.Managed;
+
+/// <summary>What a node concludes about its etcd, without running one.</summary>
+public sealed class StoreAdviceSpec
+{
+    [Theory]
+    [InlineData("3.6.4", "3.5.16", true)]
+    [InlineData("3.6.0-rc.1", "3.5.25", true)]
+    [InlineData("3.6.4", "3.5", true)] // as release 0.2.0 remembers it
+    [InlineData("3.6.4", "3.5.26", false)]
+    [InlineData("3.6.4", "3.6.1", false)]
+    [InlineData("3.5.26", "3.5.16", false)]
+    [InlineData("3.6.4", "unknown", false)]
+    public void An_upgrade_that_skips_the_required_patch_release_is_warned_of(string program, string oldest, bool warns) =>
+        Assert.Equal(warns, new EtcdProgram("etcd", EtcdProgram.VersionOf(program)!).UpgradeWarning(EtcdProgram.VersionOf(oldest)) is not null);
+
+    [Theory]
+    [InlineData("no reason given", "The disk is full.", "The disk is full. etcd")]
+    [InlineData("write wal: no space left on device", null, "Free up space")]
+    [InlineData("walpb: crc mismatch", null, "delete")]
+    public void Deleting_data_is_advised_only_when_the_disk_has_room(string lastWords, string? diskTrouble, string expected)
+    {
+        var advice = StoreReport.CrashAdvice($"etcd crashes ({lastWords}).", diskTrouble, new StoreFolder("data"));
+
+        Assert.Contains(expected, advice, StringComparison.Ordinal);
+        Assert.Equal(expected == "delete", advice.Contains("delete", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_client_certificate_is_loaded_once_per_renewal()
+    {
+        await using var node = new StoreNode("a");
+        StoreSetup.Write(node.Config.Storage, StoreSetup.Found());
+        StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow());
+        var select = StoreCertificates.OfClient(node.Folder).LocalCertificateSelectionCallback!;
+        var first = select(this, "", [], null, []);
+
+        Assert.Same(first, select(this, "", [], null, []));
+        StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow().AddDays(70));
+        Assert.NotEqual(first!.GetSerialNumberString(), select(this, "", [], null, [])!.GetSerialNumberString());
+    }
+}

@@ -1,0 +1,85 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Sql;
+using Microsoft.Data.Sqlite;
+
+namespace Dcron.Storage.Tests;
+
+public sealed class SqliteSpaceSpec : IDisposable
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+    private static readonly JobId Job = JobId.Of("noisy");
+
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-space-").FullName;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string File => Path.Combine(folder, "history.db");
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Deleted_history_gives_its_space_back_and_the_rest_stays_readable(bool isOfEarlierRelease)
+    {
+        if (isOfEarlierRelease) await CreateWithoutAutoVacuumAsync();
+        await using var store = SqlExecutionStore.OnSqlite(folder);
+        await store.InitializeAsync(Cancel);
+        var last = await WriteAndTrimAsync(store);
+        Assert.InRange(new FileInfo(File).Length, 30 << 20, long.MaxValue);
+
+        await store.TidyAsync(Cancel);
+
+        Assert.InRange(new DirectoryInfo(folder).GetFiles().Sum(file => file.Length), 1, 1 << 20);
+        Assert.Equal(last.Output, Assert.Single((await store.FindAsync(last.Id.Execution, Cancel))!.Attempts).Output);
+    }
+
+    [Fact]
+    public async Task Returning_space_neither_waits_for_a_reader_nor_fails_it()
+    {
+        await using var store = SqlExecutionStore.OnSqlite(folder);
+        await store.InitializeAsync(Cancel);
+        var last = await WriteAndTrimAsync(store);
+        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await connection.OpenAsync(Cancel);
+        await using var command = connection.Command("SELECT output FROM dcron_attempts", []);
+        await using var reader = await command.ExecuteReaderAsync(Cancel);
+
+        await store.TidyAsync(Cancel);
+
+        Assert.True(await reader.ReadAsync(Cancel));
+        Assert.Equal(last.Output, reader.GetString(0));
+    }
+
+    [Theory]
+    [InlineData(900, 100_000, true)]
+    [InlineData(1100, 100_000, false)]
+    [InlineData(150, 2000, true)]
+    [InlineData(250, 2000, false)]
+    public void Warns_when_less_than_a_tenth_and_less_than_a_gibibyte_is_free(long freeMiB, long totalMiB, bool warns) =>
+        Assert.Equal(warns, SqliteSpace.Warning(File, freeMiB << 20, totalMiB << 20).Contains($"only {freeMiB} MiB free", StringComparison.Ordinal));
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    /// <summary>Writes 40 MB, and returns the only record that is left.</summary>
+    private static async Task<AttemptRecord> WriteAndTrimAsync(SqlExecutionStore store)
+    {
+        var output = new string('x', 200_000);
+        var records = Enumerable.Range(0, 200).Select(minute => new AttemptRecord(
+            new AttemptId(ExecutionId.Scheduled(Job, Noon.AddMinutes(minute)), "n1", 1), Trigger.Schedule, 1,
+            new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon), output, 0, HistoryPolicy.Default)).ToList();
+        await store.WriteAsync(records, [], Cancel);
+        await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Job] = new(1, null) }, Noon, 1000, Cancel);
+        return records[^1];
+    }
+
+    private async Task CreateWithoutAutoVacuumAsync()
+    {
+        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await connection.OpenAsync(Cancel);
+        await using var command = connection.CreateCommand();
+        command.CommandText = "PRAGMA journal_mode = WAL; CREATE TABLE earlier (id integer)";
+        await command.ExecuteNonQueryAsync(Cancel);
+    }
+}

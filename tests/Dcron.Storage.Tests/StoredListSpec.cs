@@ -1,0 +1,32 @@
+using Dcron.Core.Membership;
+using Dcron.Storage.Formats;
+
+namespace Dcron.Storage.Tests;
+
+/// <summary>The texts are those that the first version with a list has stored: they open in every later one.</summary>
+public sealed class StoredListSpec
+{
+    private const string List =
+        """
+        {"cluster":"c1","name":"payroll","number":2,"members":[{"process":-5,"name":"a","address":"10.0.0.1:4053"}],"changes":[
+        {"id":"x","kind":1,"by":"a","why":"the store is new","at":"2026-11-24T12:00:00+00:00","nodes":[{"process":-5,"name":"a","address":"10.0.0.1:4053"}],"number":1,"free":true},
+        {"id":"y","kind":4,"by":"a","why":"it has crashed","at":"2026-11-24T12:00:01+00:00","nodes":[{"process":7,"name":"b","address":"10.0.0.2:4053"}],"number":2}]}
+        """;
+
+    private const string Beat = """{"node":{"process":-5,"name":"a","address":"10.0.0.1:4053"},"count":3,"belongs":true}""";
+
+    [Fact]
+    public void Is_read_and_written_as_the_first_version_did()
+    {
+        var list = StoredList.Read(List);
+
+        Assert.Equal((2, "a", ListChangeKind.TakenOut), (list.Number, Assert.Single(list.Members).Name, list.Changes[1].Kind));
+        Assert.Equal((true, false), (list.Changes[0].Free, list.Changes[1].Free));
+        Assert.Equal(List.ReplaceLineEndings(""), StoredList.Write(list));
+        Assert.Equal(Beat, StoredList.WriteBeat(StoredList.ReadBeat(Beat)));
+    }
+
+    [Fact]
+    public void Is_read_with_members_that_a_later_version_has_added() =>
+        Assert.Equal(2, StoredList.Read(List.Replace("{\"cluster\"", "{\"region\":{\"eu\":[1]},\"cluster\"", StringComparison.Ordinal)).Number);
+}

@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+
+namespace Dcron.Suite;
+
+/// <summary>Prints results as they arrive, and at the end the time of each stage, the slowest specs, the skips, the failures and the sum.</summary>
+internal sealed class Report
+{
+    private readonly ConcurrentQueue<Result> results = [];
+    private readonly List<string> stages = [];
+
+    /// <summary>Runs the lanes side by side.</summary>
+    /// <returns>Whether nothing has failed so far.</returns>
+    public async Task<bool> StageAsync(string name, params Func<Task>[] lanes)
+    {
+        Console.WriteLine($"== {name}");
+        var (since, before) = (TimeProvider.System.GetTimestamp(), CpuTicks());
+        await Task.WhenAll(lanes.Select(lane => lane()));
+        var (seconds, after) = (TimeProvider.System.GetElapsedTime(since).TotalSeconds, CpuTicks());
+
+        // A stage with little CPU use waits; one with much computes.
+        var all = after.All - before.All;
+        var cpu = all > 0 ? $", {100 * (after.Busy - before.Busy) / all,3} % CPU" : "";
+        stages.Add($"{seconds,6:0} s{cpu}: {name}");
+        return results.All(result => result.Failed == 0);
+    }
+
+    public void Add(Result result)
+    {
+        results.Enqueue(result);
+        var counts = result is { Passed: 0, Failed: 0, Skips: [] } ? "" : $"{result.Passed} passed, {result.Failed} failed, {result.Skips.Count} skipped, ";
+        Console.WriteLine($"{result.Name}: {counts}{result.Took.TotalSeconds:0} s");
+    }
+
+    /// <returns>The exit code.</returns>
+    public int Finish()
+    {
+        Section("Stages", stages);
+        var specs = results.SelectMany(result => result.Specs).OrderByDescending(spec => spec.Seconds).Take(15);
+        Section("Slowest specs", specs.Select(spec => $"{spec.Seconds,6:0} s: {spec.Name}"));
+        var skips = results.SelectMany(result => result.Skips).ToList();
+        Section("Skipped", skips.CountBy(reason => reason).Select(reason => $"{reason.Value,6}: {reason.Key}"));
+
+        // Last, for readers who see only the end of the output.
+        var failures = results.SelectMany(result => result.Failures).ToList();
+        foreach (var line in failures.SelectMany(failure => $"\n{failure}".Split('\n'))) Console.WriteLine(line[..Math.Min(line.Length, 400)]);
+        foreach (var failure in failures) Console.WriteLine($"FAILED {failure.Split('\n', ';')[0]}");
+
+        // It is also a failure if nothing ran.
+        var (passed, failed) = (results.Sum(result => result.Passed), results.Sum(result => result.Failed));
+        if (passed + failed == 0) failed = 1;
+        Console.WriteLine($"{passed} passed, {failed} failed, {skips.Count} skipped");
+        return failed == 0 ? 0 : 1;
+    }
+
+    private static void Section(string title, IEnumerable<string> lines)
+    {
+        if (lines.ToList() is { Count: > 0 } all) Console.WriteLine($"{title}:\n{string.Join('\n', all)}");
+    }
+
+    /// <summary>Of the whole machine, because nodes and servers outlive their parents. Zero outside Linux.</summary>
+    private static (long Busy, long All) CpuTicks()
+    {
+        if (!OperatingSystem.IsLinux()) return (0, 0);
+        var columns = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var ticks = columns[1..9].Select(column => long.Parse(column, CultureInfo.InvariantCulture)).ToList();
+        var (idle, waitingForDisk) = (ticks[3], ticks[4]);
+        return (ticks.Sum() - idle - waitingForDisk, ticks.Sum());
+    }
+}

@@ -1,0 +1,61 @@
+using System.Diagnostics;
+
+namespace Dcron.Suite;
+
+/// <summary>One program of a stage. Its output goes to a log, because several run at once.</summary>
+internal sealed record Step(string Name, string Program, string[] Arguments)
+{
+    public const string Logs = "artifacts/test-results";
+
+    // Each test has a timeout of its own. This one ends a build or a fixture that hangs.
+    private static readonly TimeSpan Limit = Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore" ? Timeout.InfiniteTimeSpan : TimeSpan.FromHours(1);
+
+    /// <summary>Lines that contain this are also printed, as progress.</summary>
+    public string? Shows { get; init; }
+
+    /// <summary>The program of a project that has been built.</summary>
+    public static Step Of(string name, string project, params string[] arguments) =>
+        new(name, "dotnet", [Path.Combine(OutputOf(project), Path.GetFileName(project) + ".dll"), .. arguments]);
+
+    public static string OutputOf(string project) => Path.Combine(project, "bin", "Release", "net10.0");
+
+    /// <summary>Runs it as one test, which passes with the exit code 0.</summary>
+    public async Task<Result> CountAsync()
+    {
+        var (path, since) = (Path.Combine(Logs, Name + ".log"), TimeProvider.System.GetTimestamp());
+        var start = new ProcessStartInfo(Program, Arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        // Tests and their nodes live for seconds, so optimizing code a second time pays only for the hottest methods.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
+        using var process = Process.Start(start)!;
+        await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
+        {
+            var copied = Task.WhenAll(CopyAsync(process.StandardOutput, log), CopyAsync(process.StandardError, log));
+            await process.WaitForExitAsync().WaitAsync(Limit, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!process.HasExited)
+            {
+                await log.WriteLineAsync($"Killed after {Limit.TotalMinutes} minutes.");
+                process.Kill(entireProcessTree: true);
+                await process.WaitForExitAsync();
+            }
+
+            // A server that it has left behind, such as the compiler's, may hold the pipes open.
+            await copied.WaitAsync(TimeSpan.FromSeconds(2), TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        var took = TimeProvider.System.GetElapsedTime(since);
+        if (process.ExitCode == 0) return new Result(Name, 1, 0, took);
+        string[] failure = [$"{Name} exited with {process.ExitCode}; the end of {path}:", .. File.ReadLines(path).TakeLast(Result.LinesOfAFailure - 1)];
+        return new Result(Name, 0, 1, took) { Failures = [string.Join('\n', failure)] };
+    }
+
+    private Task CopyAsync(StreamReader from, TextWriter to) => Task.Factory.StartNew(
+        () =>
+        {
+            while (from.ReadLine() is { } line)
+            {
+                to.WriteLine(line);
+                if (Shows is not null && line.Contains(Shows, StringComparison.Ordinal)) Console.WriteLine(line.Split(" -> ")[0]);
+            }
+        },
+        CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+}

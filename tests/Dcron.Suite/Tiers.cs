@@ -1,0 +1,142 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+
+namespace Dcron.Suite;
+
+/// <summary>What each form of <c>./build.sh test</c> builds and runs, and in which order.</summary>
+internal sealed class Tiers(Report report)
+{
+    // Fixed, so that CI fails because of the change at hand. "./build.sh chaos" draws a new seed.
+    private const string ChaosSeed = "226699";
+
+    private const string Packages = "Dcron.SystemTests.Packages.*";
+
+    private static readonly string[] NoSystemTests = ["-trait-", "tier=system"], NoReleaseTests = ["-trait-", "tier=release"];
+
+    // Every step of CI has the same options, so each project is compiled once.
+    private static readonly string[] AsShipped =
+    [
+        "--configuration", "Release", "-p:Checks=ci", "-p:UseCurrentRuntimeIdentifier=true", "-p:AppendRuntimeIdentifierToOutputPath=false",
+        "-p:SelfContained=false", "-p:PublishReadyToRun=true",
+    ];
+
+    private static IEnumerable<TestProject> QuickProjects => TestProject.All.Where(project => !project.HasOnlySystemTests);
+
+    public async Task QuickAsync()
+    {
+        if (!await report.StageAsync("Build", () => BuildAsync(QuickProjects))) return;
+        await report.StageAsync("Quick tests", () => TwoAtATimeAsync(QuickProjects, NoSystemTests));
+        Console.WriteLine("Left out: system tests, and nine tenths of each simulation. Run them with: ./build.sh test all");
+    }
+
+    public async Task NamedAsync(string[] parts)
+    {
+        var projects = TestProject.All.Where(project => parts.Any(part => project.Name.Contains(part, StringComparison.Ordinal))).ToList();
+        if (projects.Count == 0)
+        {
+            report.Add(Result.Failure($"No test project has '{string.Join("' or '", parts)}' in its name. The projects: {string.Join(", ", TestProject.All)}"));
+            return;
+        }
+
+        Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
+        if (!await report.StageAsync("Build", () => BuildAsync(projects), () => InstallAsync(parts))) return;
+        await report.StageAsync("Tests", () => InTurnAsync(projects, NoReleaseTests));
+    }
+
+    public async Task ReleaseAsync()
+    {
+        if (!await report.StageAsync("Build", () => BuildAsync([TestProject.System]), () => InstallAsync("System"))) return;
+        await report.StageAsync("Upgrades from older releases", () => InTurnAsync([TestProject.System], "-trait", "tier=release"));
+    }
+
+    public async Task ExploreAsync(string seconds)
+    {
+        Environment.SetEnvironmentVariable("TEST_DEPTH", "explore");
+        List<TestProject> projects = [.. QuickProjects, TestProject.System];
+        if (!await report.StageAsync("Build", () => BuildAsync(projects))) return;
+        if (!await report.StageAsync("Quick tests with new seeds", () => TwoAtATimeAsync(QuickProjects, NoSystemTests))) return;
+
+        Environment.SetEnvironmentVariable("CsCheck_Time", seconds);
+        await report.StageAsync("Simulations and fuzzers with new seeds", () => InTurnAsync(
+            projects.Select(project => project with { MayBeEmpty = true }),
+            "-explicit", "only", "-method", "*whatever_happens", "-method", "*Survives_fuzzing_for_longer"));
+    }
+
+    public async Task AllAsync()
+    {
+        Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
+        if (!await report.StageAsync("Build with analyzers, and publish", PublishAsync, () => InstallAsync())) return;
+
+        Environment.SetEnvironmentVariable("DCRON_PUBLISHED", Path.GetFullPath("artifacts"));
+        Environment.SetEnvironmentVariable("DCRON_PACKED", Path.GetFullPath("artifacts/packed"));
+        foreach (var project in TestProject.All) Precompiled.CopyInto(project.Folder);
+
+        // Nothing in this stage depends on the speed of the machine.
+        await report.StageAsync("Chaos, packing and unit tests", ChaosAndPackAsync, () => InTurnAsync(QuickProjects));
+        await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
+        await report.StageAsync(
+            "Packages, plugin, connectors and benchmark",
+            () => InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]),
+            async () =>
+            {
+                await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
+                report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
+            });
+    }
+
+    private async Task PublishAsync()
+    {
+        Step[] steps =
+        [
+            new("build", "dotnet", ["build", "Dcron.sln", .. AsShipped]),
+            new("publish-dcrond", "dotnet", ["publish", "src/Dcron.Node", "--no-restore", .. AsShipped, "--output", "artifacts/dcrond"]),
+            new("publish-dcron", "dotnet", ["publish", "src/Dcron.Cli", "--no-restore", .. AsShipped, "--output", "artifacts/dcron"]),
+        ];
+        foreach (var step in steps)
+            if (!await PrepareAsync(step)) return;
+    }
+
+    private async Task ChaosAndPackAsync()
+    {
+        report.Add(OperatingSystem.IsLinux()
+            ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--seed", ChaosSeed).CountAsync()
+            : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
+        await PrepareAsync(Step.Of("pack", "packaging/Dcron.Pack", "--for-tests", "artifacts/packed"));
+    }
+
+    // With the options of "./build.sh run", so that neither compiles again what the other has.
+    private Task<bool> BuildAsync(IEnumerable<TestProject> projects)
+    {
+        var filter = Path.Combine(Step.Logs, "Tests.slnf");
+        var files = new JsonArray([.. projects.Select(project => JsonValue.Create(project.ProjectFile))]);
+        File.WriteAllText(filter, new JsonObject { ["solution"] = new JsonObject { ["path"] = "../../Dcron.sln", ["projects"] = files } }.ToJsonString());
+        return PrepareAsync(new Step("build", "dotnet", ["build", filter, "--configuration", "Release", "-p:Checks=false"]) { Shows = " -> " });
+    }
+
+    private Task InstallAsync(params string[] projects) => OperatingSystem.IsWindows()
+        ? Task.CompletedTask
+        : PrepareAsync(new Step("deps", "bash", ["build.sh", "deps", .. projects]) { Shows = "build.sh deps:" });
+
+    private async Task<bool> PrepareAsync(Step step)
+    {
+        var result = await step.CountAsync();
+        report.Add(result with { Passed = 0 });
+        return result.Failed == 0;
+    }
+
+    private async Task InTurnAsync(IEnumerable<TestProject> projects, params string[] filter)
+    {
+        foreach (var project in projects) report.Add(await project.RunAsync(filter));
+    }
+
+    private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, params string[] filter)
+    {
+        var waiting = new ConcurrentQueue<TestProject>(projects);
+        return Task.WhenAll(InTurnAsync(Take(), filter), InTurnAsync(Take(), filter));
+
+        IEnumerable<TestProject> Take()
+        {
+            while (waiting.TryDequeue(out var project)) yield return project;
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text;
+using System.Text.Json;
+using Dcron.Application.Access;
+using Dcron.Core.Identity;
+using Microsoft.Extensions.Hosting;
+
+namespace Dcron.SystemTests.Access;
+
+/// <summary>Two whole nodes inside the test's process that ask who is calling. Requests go to the one with role api alone, so all crosses the wire.</summary>
+public sealed class AskingCluster : IAsyncLifetime
+{
+    /// <summary>In the environment and the stdin of every job.</summary>
+    public const string Value = "s3cr3t-value";
+
+    private readonly Loading files = new();
+    private readonly int[] ports = FreePorts.Next(4);
+    private readonly List<IHost> hosts = [];
+    private readonly HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { Timeout = Patience };
+
+    public string Admin { get; private set; } = "";
+
+    /// <summary>The data folder of the scheduler node.</summary>
+    public string Data => Path.Combine(files.Folder, "a");
+
+    public string Endpoint => $"http://127.0.0.1:{ports[3]}";
+
+    /// <summary>That of the scheduler node, which takes the test for a proxy and has its metrics open.</summary>
+    public string OtherEndpoint => $"http://127.0.0.1:{ports[1]}";
+
+    public IServiceProvider Services => hosts[1].Services;
+
+    public async ValueTask InitializeAsync()
+    {
+        Admin = AdminTokenFile.Write(Directory.CreateDirectory(Data).FullName, fingerprint: null);
+        await StartAsync(
+            "single.conf", "a", 0, "dcron.http.proxies=[\"127.0.0.1\"]", "dcron.auth.open-metrics=on", "dcron.http.public-badges=[\"team=payroll\"]");
+        await StartAsync("api.conf", "b", 2, $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{ports[0]}\"]");
+        await Until.TrueAsync("the first token counts", async () => (await SendAsync(Admin, "GET /api/jobs")).Status == 200);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
+        foreach (var host in hosts) host.Dispose();
+        http.Dispose();
+        files.Dispose();
+    }
+
+    public static string Document(string job, string team, string command = "") => JsonSerializer.Serialize(new
+    {
+        name = job,
+        labels = new { team },
+        schedule = "0 0 29 2 *",
+        work = new { kind = "shell", command = $"echo work of {team}{command}", environment = new { KEY = Value }, stdin = Value },
+    });
+
+    /// <param name="request">Method and path, or a whole address.</param>
+    public async Task<HttpResponseMessage> OpenAsync(string? token, string request, string? body = null, params (string Name, string Value)[] headers)
+    {
+        using var message = new HttpRequestMessage(HttpMethod.Parse(request.Split(' ')[0]), new Uri(new Uri(Endpoint), request.Split(' ')[1]));
+        if (token is not null) message.Headers.Authorization = new("Bearer", token);
+        if (body is not null) message.Content = ApiHost.Json(Encoding.UTF8.GetBytes(body));
+        foreach (var (name, value) in headers) message.Headers.Add(name, value);
+        return await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
+    }
+
+    /// <summary>As the administrator; it has to succeed.</summary>
+    public async Task<JsonElement> DoAsync(string request, string? body = null)
+    {
+        var answer = await SendAsync(Admin, request, body);
+        Assert.True(answer.Status < 300, $"{request}: {answer.Status} {answer.Text}");
+        return answer.Json;
+    }
+
+    /// <param name="team">Null: for all jobs.</param>
+    public async Task<string> TokenAsync(string name, Role role, string? team = null)
+    {
+        var wish = JsonSerializer.Serialize(new { name, role = role.Word(), labels = team is null ? null : new { team } });
+        return (await DoAsync("POST /api/tokens", wish)).GetProperty("token").GetString()!;
+    }
+
+    /// <summary>Makes a job that has an earlier definition and has run, and gives the id of that run.</summary>
+    public async Task<string> JobWithRunAsync(string job, string team)
+    {
+        await DoAsync($"PUT /api/jobs/{job}", Document(job, team, " before"));
+        await DoAsync($"PUT /api/jobs/{job}", Document(job, team));
+        var run = (await DoAsync($"POST /api/jobs/{job}/run", $$$"""{"environment": {"MORE": "{{{Value}}}"}}""")).GetProperty("executionId").GetString()!;
+        await Until.TrueAsync($"{run} has ended", async () => (await SendAsync(Admin, $"GET /api/executions/{run}")).Text.Contains("work of"));
+        return run;
+    }
+
+    internal async Task<Answer> SendAsync(string? token, string request, string? body = null, params (string Name, string Value)[] headers)
+    {
+        using var response = await OpenAsync(token, request, body, headers);
+        return await Answer.ReadAsync(response);
+    }
+
+    private async Task StartAsync(string file, string name, int port, params string[] settings)
+    {
+        using var loading = new Loading();
+        var config = loading.Config(TestNode.Conf(file)).Set(settings).Set(
+            $"dcron.node.name={name}", $"akka.remote.dot-netty.tcp.port={ports[port]}", $"dcron.http.port={ports[port + 1]}",
+            $"dcron.data-dir={Path.Combine(files.Folder, name)}", "dcron.log.level=error", "dcron.auth.mode=required", "dcron.client.timeout=60s",
+            "akka.cluster.failure-detector.acceptable-heartbeat-pause=60s").Load();
+        hosts.Add(await InProcessNode.StartAsync(config));
+    }
+}
+
+[CollectionDefinition(Name)]
+public sealed class AskingCollection : ICollectionFixture<AskingCluster>
+{
+    public const string Name = "Callers are asked";
+}

@@ -1,0 +1,173 @@
+using System.Diagnostics;
+using Dcron.Application.Access;
+using Dcron.Core.Identity;
+using Dcron.Core.Trust;
+
+namespace Dcron.SystemTests.Access;
+
+[Collection(AskingCollection.Name)]
+public sealed class AskingClusterSpec(AskingCluster cluster)
+{
+    [Fact]
+    public async Task A_token_is_made_used_listed_and_revoked_on_the_command_line()
+    {
+        var made = await DcronAsync(cluster.Admin, "token create deploy --role editor --label team=shop --for 30d");
+        Assert.True(Token.TryParse(made.Out, out var token, out _), made.Error);
+        Assert.Matches("deploy .* valid .*Z +never +admin", (await DcronAsync(cluster.Admin, "token list")).Out);
+
+        Assert.Contains("team=shop", (await DcronAsync(token.Text, "whoami")).Out);
+        Assert.Matches("deploy .* valid .*Z .*Z +admin", (await DcronAsync(cluster.Admin, "token list")).Out);
+        Assert.Contains("may not create a token with the role editor.", (await DcronAsync(token.Text, "token create wider --role editor")).Error);
+        Assert.Contains("'deploy' already", (await DcronAsync(cluster.Admin, "token create deploy --role viewer")).Error);
+        Assert.Equal(2, (await DcronAsync(cluster.Admin, "token create two --role viewer --label team=a --label team=b")).ExitCode);
+
+        Assert.StartsWith("revoked deploy", (await DcronAsync(cluster.Admin, $"token revoke {token.Text}")).Out);
+        Assert.Contains("'deploy' was revoked", (await DcronAsync(token.Text, "job list")).Error);
+        Assert.DoesNotContain("deploy", (await DcronAsync(cluster.Admin, "token list")).Out);
+        var stored = await StoredAsync();
+        Assert.Equal((true, false), (stored.Contains(token.Hash), stored.Contains(token.Secret)));
+    }
+
+    [Fact]
+    public async Task A_revocation_on_one_node_cuts_the_streams_of_another()
+    {
+        var token = await cluster.TokenAsync("streams", Role.Viewer);
+        await cluster.DoAsync("PUT /api/jobs/endless", AskingCluster.Document("endless", "db", "; sleep 600"));
+        var run = (await cluster.DoAsync("POST /api/jobs/endless/run")).GetProperty("executionId").GetString();
+        using var events = await cluster.OpenAsync(token, "GET /api/events");
+        using var tail = await cluster.OpenAsync(token, "POST /api/ops", """{"line": "cluster tail"}""");
+        using var output = await cluster.OpenAsync(token, $"GET /api/executions/{run}/output?follow=true");
+        try
+        {
+            await cluster.DoAsync($"DELETE {cluster.OtherEndpoint}/api/tokens/streams");
+
+            foreach (var stream in new[] { events, tail, output })
+                await Assert.ThrowsAsync<HttpRequestException>(() => stream.Content.ReadAsStringAsync().WaitAsync(Patience, TimeProvider.System));
+            await Until.TrueAsync("both nodes confirm", async () =>
+                (await cluster.DoAsync("DELETE /api/tokens/streams")).GetProperty("unreached").GetArrayLength() == 0);
+        }
+        finally
+        {
+            await cluster.DoAsync($"POST /api/executions/{run}/kill");
+        }
+    }
+
+    [Fact]
+    public async Task What_runs_for_another_team_is_neither_seen_nor_killed()
+    {
+        var token = await cluster.TokenAsync("mail-team", Role.Operator, "mail");
+        using var events = await cluster.OpenAsync(token, "GET /api/events");
+        await cluster.DoAsync("PUT /api/jobs/payroll", AskingCluster.Document("payroll", "db", "; sleep 600"));
+        var run = (await cluster.DoAsync("POST /api/jobs/payroll/run")).GetProperty("executionId").GetString();
+        try
+        {
+            foreach (var list in new[] { "GET /v1/busy", "GET /api/nodes/a", "GET /api/executions" })
+            {
+                await Until.TrueAsync($"{list} has it", async () => (await cluster.DoAsync(list)).GetRawText().Contains("payroll"));
+                Assert.DoesNotContain("payroll", (await cluster.SendAsync(token, list)).Text);
+            }
+
+            Assert.Equal(404, (await cluster.SendAsync(token, $"POST /api/executions/{run}/kill")).Status);
+        }
+        finally
+        {
+            await cluster.DoAsync($"POST /api/executions/{run}/kill");
+        }
+
+        await cluster.JobWithRunAsync("digest", "mail");
+        using var lines = new StreamReader(await events.Content.ReadAsStreamAsync());
+        var seen = "";
+        while (!seen.Contains("attempt-finished")) seen += await lines.ReadLineAsync().WaitAsync(Patience, TimeProvider.System);
+        Assert.Contains("\"job\":\"digest\",\"change\":\"created\"", seen);
+        Assert.DoesNotContain("payroll", seen);
+        await Until.TrueAsync("the team's one run is counted", async () =>
+            (await cluster.SendAsync(token, "GET /v1/stats")).Json.GetProperty("stats").EnumerateArray()
+                .Sum(day => day.GetProperty("success_count").GetInt32()) == 1);
+    }
+
+    [Fact]
+    public async Task An_editor_stays_within_their_labels()
+    {
+        var token = await cluster.TokenAsync("blog-team", Role.Editor, "blog");
+        await cluster.DoAsync("PUT /api/jobs/ledger", AskingCluster.Document("ledger", "db"));
+        var both = $"[{AskingCluster.Document("post", "blog")}, {AskingCluster.Document("planted", "db")}]";
+        const string follower = """{"labels": {"team": "blog"}, "after": {"jobs": ["ledger"]}, "work": {"kind": "noop"}}""";
+
+        foreach (var apply in new[] { "POST /api/jobs:apply?dryRun=true", "POST /api/jobs:apply" })
+        {
+            var summary = (await cluster.SendAsync(token, apply, both)).Json.GetProperty("summary");
+            Assert.Equal((1, 1), (summary.GetProperty("created").GetInt32(), summary.GetProperty("refused").GetInt32()));
+        }
+
+        (await cluster.SendAsync(token, "PUT /api/jobs/post", AskingCluster.Document("post", "db"))).AssertProblem(403, "forbidden");
+        (await cluster.SendAsync(token, "PUT /api/jobs/spy", follower)).AssertProblem(403, "forbidden");
+        Assert.Contains("\"by\":\"blog-team (root)\"", (await cluster.SendAsync(token, "POST /api/jobs/post/pause", """{"by": "root"}""")).Text);
+    }
+
+    [Fact]
+    public async Task A_job_that_its_team_deletes_as_in_Dkron_takes_its_history_along()
+    {
+        await cluster.JobWithRunAsync("sitemap", "seo");
+
+        await cluster.SendAsync(await cluster.TokenAsync("seo-team", Role.Editor, "seo"), "DELETE /v1/jobs/sitemap");
+
+        await Until.TrueAsync("its run is gone", async () =>
+            (await cluster.DoAsync("GET /api/executions?job=sitemap")).GetProperty("items").GetArrayLength() == 0);
+    }
+
+    [Fact]
+    public async Task What_a_viewer_exports_has_no_values_and_is_not_imported()
+    {
+        const string dkron = $$$"""
+            {"name": "hook", "displayname": "The hook", "metadata": {"team": "hooks"}, "schedule": "@manually", "executor": "http",
+             "executor_config": {"method": "POST", "url": "http://ada:{{{AskingCluster.Value}}}@localhost/", "body": "{{{AskingCluster.Value}}}"}}
+            """;
+        await cluster.DoAsync("POST /v1/jobs", dkron);
+        var token = await cluster.TokenAsync("hook-viewer", Role.Viewer, "hooks");
+
+        var (exported, shown) = ((await cluster.SendAsync(token, "GET /api/jobs:export")).Text, (await cluster.SendAsync(token, "GET /v1/jobs/hook")).Text);
+
+        Assert.DoesNotContain(AskingCluster.Value, exported + shown);
+        Assert.Contains("The hook", shown);
+        (string, string)[] imports = [("PUT /api/jobs/hook", exported), ("POST /api/jobs:apply?dryRun=true", $"[{exported}]"), ("POST /v1/jobs", shown)];
+        foreach (var (request, body) in imports)
+            Assert.Matches(
+                @"has (the masked value )?'\*\*\*' for work\.headers\.Authorization, work\.body", (await cluster.SendAsync(cluster.Admin, request, body)).Text);
+        Assert.Contains(AskingCluster.Value, (await cluster.DoAsync("GET /api/jobs/hook")).GetRawText());
+    }
+
+    [Fact]
+    public async Task A_file_in_the_data_folder_lets_an_administrator_back_in_at_once()
+    {
+        var token = AdminTokenFile.Write(cluster.Data, fingerprint: null);
+
+        var caller = (await cluster.SendAsync(token, $"GET {cluster.OtherEndpoint}/api/whoami")).Json;
+
+        Assert.Equal(("admin-2", "administrator"), (caller.GetProperty("name").GetString(), caller.GetProperty("role").GetString()));
+        await Until.TrueAsync("the file is gone", () => AdminTokenFile.Waiting(cluster.Data).Count == 0);
+    }
+
+    [Fact]
+    public async Task Only_a_proxy_is_believed_for_whom_it_asks()
+    {
+        Assert.Equal(("127.0.0.1", "192.0.2.7"), (await FromAsync(cluster.Endpoint), await FromAsync(cluster.OtherEndpoint)));
+
+        async Task<string?> FromAsync(string node) =>
+            (await cluster.SendAsync(cluster.Admin, $"GET {node}/api/whoami", null, ("X-Forwarded-For", "192.0.2.1, 192.0.2.7")))
+                .Json.GetProperty("from").GetString();
+    }
+
+    [Fact]
+    public async Task Metrics_may_be_open() => Assert.Equal(200, (await cluster.SendAsync(token: null, $"GET {cluster.OtherEndpoint}/metrics")).Status);
+
+    private Task<CliRun> DcronAsync(string token, string line) =>
+        CliRun.OfAsync(line.Split(' '), endpointVariable: cluster.Endpoint, change: CliRun.With(("DCRON_TOKEN", token)));
+
+    // Read by another process: to close a file here would drop the locks that SQLite holds on it.
+    private async Task<string> StoredAsync()
+    {
+        var files = new ProcessStartInfo("cat", Directory.GetFiles(cluster.Data)) { RedirectStandardOutput = true, UseShellExecute = false };
+        using var cat = Process.Start(files)!;
+        return await cat.StandardOutput.ReadToEndAsync();
+    }
+}

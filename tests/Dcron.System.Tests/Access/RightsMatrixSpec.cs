@@ -1,0 +1,192 @@
+using System.Text.RegularExpressions;
+using Dcron.Actors.Access;
+using Dcron.Actors.Client;
+using Dcron.Api.Http;
+using Dcron.Api.Ops;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Microsoft.AspNetCore.Components.Endpoints;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.StaticAssets;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Dcron.SystemTests.Access;
+
+/// <summary>
+/// Every role, for all jobs and limited to those of team web, by every door, on a job of that team and on one of team db. What a caller may do
+/// must go as it does for an administrator; all else is refused, or not found, and leaves the job as it was.
+/// </summary>
+[Collection(AskingCollection.Name)]
+public sealed partial class RightsMatrixSpec(AskingCluster cluster)
+{
+    private static readonly string[] Teams = ["web", "db"];
+
+    // The administrator of all comes first.
+    private static readonly Walk[] Walks =
+    [
+        .. Enum.GetValues<Role>().Reverse().Select(role => new Walk(role, Limited: false, "db")),
+        .. from role in Enum.GetValues<Role>() from team in Teams select new Walk(role, Limited: true, team),
+    ];
+
+    private readonly List<string> wrong = [];
+
+    private IEnumerable<RouteEndpoint> Endpoints => cluster.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
+
+    [Fact]
+    public void Every_route_command_and_method_has_a_row()
+    {
+        // A program that is not published has a fallback for files added since its build, which cannot be marked and so is refused.
+        var endpoints = Endpoints.Where(endpoint => endpoint.RoutePattern.RawText != "{**path:file}").ToList();
+        var routes = from endpoint in endpoints
+                     where endpoint.Metadata.GetMetadata<StaticAssetDescriptor>() is null
+                     from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["GET"]
+                     where method != "HEAD" && (method == "GET" || endpoint.Metadata.GetMetadata<ComponentTypeMetadata>() is null)
+                     select $"{method} /{endpoint.RoutePattern.RawText!.TrimStart('/')}";
+        using var scope = cluster.Services.CreateScope();
+        var commands = scope.ServiceProvider.GetRequiredService<OpsConsole>().Palettes.SelectMany(p => p.Commands.Select(c => $"{p.Name} {c.Name}"));
+        var calls = typeof(IDcronClient).GetMethods().Select(method => $"c.{method.Name}(")
+            .Concat(typeof(JobCommand).GetNestedTypes().Select(command => $"JobCommand.{command.Name}("));
+
+        wrong.AddRange(endpoints.Where(one => one.Metadata.GetMetadata<IAdmission>() is null).Select(one => $"{one} has neither Needs nor Open"));
+        wrong.AddRange(routes.Except(RouteRows.All.Select(row => row.Route)).Select(route => $"{route} has no row in RouteRows"));
+        wrong.AddRange(RouteRows.All.Select(row => row.Route).Except(routes).Select(route => $"{route} is no route"));
+        wrong.AddRange(commands.Except(RouteRows.Commands.Select(row => string.Join(' ', row.Line.Split(' ')[..2]))).Select(line => $"{line} has no row"));
+        wrong.AddRange(calls.Where(call => !ClientRows.All.Any(row => row.Text.Contains(call))).Select(call => $"{call}) has no row in ClientRows"));
+        AssertNothingWrong();
+    }
+
+    [Fact]
+    public async Task Without_a_caller_only_what_is_open_answers()
+    {
+        var run = ExecutionId.Parse("none.20261124T070000Z");
+        foreach (var row in RouteRows.All)
+        {
+            var answer = await cluster.SendAsync(token: null, Fill(row.Request, run, "1"), row.Body);
+            var asked = answer.Headers.WwwAuthenticate.Count > 0 || answer.Headers.Location?.OriginalString.Contains("sign-in") == true;
+            Expect(asked == (row.Who != Who.Anybody) && answer.Status < 500, $"{row.Request}: {answer.Status}");
+        }
+
+        // What a singleton gets that forgot about callers.
+        var client = cluster.Services.GetRequiredService<IDcronClient>();
+        foreach (var row in ClientRows.All) Expect(await Record.ExceptionAsync(() => row.Call(client, run)) is RefusalException { IsDenial: true }, row.Text);
+        AssertNothingWrong();
+    }
+
+    [Fact]
+    public async Task Routes_and_commands_admit_by_role_and_label()
+    {
+        RouteRow[] rows = [.. RouteRows.Commands.Select(row => new RouteRow(row.Who, "POST /api/ops", $$"""{"line": "{{row.Line}}"}""")), .. RouteRows.All];
+        var usual = new Dictionary<RouteRow, int>();
+        await WalkAsync("route", async (walk, token, run) =>
+        {
+            var dkronId = (await cluster.DoAsync($"GET /v1/jobs/{run.Job}/executions"))[0].GetProperty("id").GetString()!;
+            foreach (var row in rows.Where(row => row.Who != Who.Anybody && !(row.IsFinal && walk.May(row.Who))))
+            {
+                var (request, body) = (Fill(row.Request, run, dkronId), row.Body?.Replace("JOB", run.Job.Value));
+                using var response = await cluster.OpenAsync(token, request, body);
+                var isEndless = row.Route == "GET /api/events" || body?.Contains(" tail") == true;
+                var (status, text) = ((int)response.StatusCode, isEndless ? "" : await response.Content.ReadAsStringAsync());
+                usual.TryAdd(row, status);
+                var (isOfJob, said) = ((request + body).Contains(run.Job.Value), $"{walk}, {request} {body}: {status}");
+
+                if (!walk.May(row.Who)) Expect(status == 403, $"{said}, not 403");
+                else if (isOfJob && !walk.Covers && !IsPage(row)) Expect(IsNotThere(status, text), $"{said} {text}");
+                else Expect(status == usual[row] && status is not (401 or 403 or >= 500) && !(isOfJob && status == 400), $"{said}, usually {usual[row]}");
+                Expect(walk.Role >= Role.Editor || !text.Contains(AskingCluster.Value), $"{said} shows a value");
+                Expect(!walk.Limited || !text.Contains("work of db"), $"{said} shows another's work");
+                Expect(walk.Covers || isOfJob || !text.Contains(run.Job.Value), $"{said} names another's job");
+            }
+        });
+    }
+
+    [Fact]
+    public Task The_client_of_a_page_admits_by_role_and_label() => WalkAsync("client", async (walk, token, run) =>
+    {
+        await using var circuit = cluster.Services.CreateAsyncScope();
+        var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();
+        circuit.ServiceProvider.GetRequiredService<CallerContext>()
+            .Enter(cluster.Services.GetRequiredService<TokenCopy>().Book.Find(id)!.Caller, "127.0.0.1", "ui");
+        foreach (var row in ClientRows.All)
+        {
+            try
+            {
+                var reached = await row.Call(circuit.ServiceProvider.GetRequiredService<IDcronClient>(), run);
+                Expect(walk.May(row.Who) && (reached is null || reached == walk.Covers), $"{walk}, {row.Text}: let in, job reached: {reached}");
+            }
+            catch (RefusalException denied)
+            {
+                Expect(walk.May(row.Who) != denied.IsDenial, $"{walk}, {row.Text}: {denied.Message}");
+            }
+        }
+    });
+
+    private async Task WalkAsync(string door, Func<Walk, string, ExecutionId, Task> act)
+    {
+        var runs = await Task.WhenAll(Walks.Select((walk, i) => PrepareAsync(JobId.Of($"{door}-{i}-{walk.Team}"), walk.Team)));
+        await cluster.DoAsync("POST /api/pauses", """{"label": "team=none"}""");
+        foreach (var (i, (walk, run)) in Walks.Zip(runs).Index())
+        {
+            var before = await StateAsync(run.Job);
+            await act(walk, await cluster.TokenAsync($"{door}{i}", walk.Role, walk.Limited ? "web" : null), run);
+            if (!walk.Covers || walk.Role == Role.Viewer) Expect(before == await StateAsync(run.Job), $"{walk} has changed the job");
+            // Dkron's toggle writes the definition, and must not write it as an operator sees it.
+            if (walk.Role == Role.Operator) Expect(!(await StateAsync(run.Job)).Contains("***"), $"{walk} has masked the job's values");
+        }
+
+        AssertNothingWrong();
+    }
+
+    private async Task<ExecutionId> PrepareAsync(JobId job, string team)
+    {
+        var (run, old) = (ExecutionId.Parse(await cluster.JobWithRunAsync(job.Value, team)), ClientRows.Deleted(job));
+        await cluster.DoAsync($"PUT /api/jobs/{old}", AskingCluster.Document(old.Value, team));
+        await cluster.DoAsync($"DELETE /api/jobs/{old}");
+        var (client, hour) = (cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), TimeSpan.FromHours(1));
+        await Until.TrueAsync(
+            $"{run} is counted", async () => (await client.ChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].Total > 0);
+        return run;
+    }
+
+    private async Task<string> StateAsync(JobId job) =>
+        (await cluster.DoAsync($"GET /v1/jobs/{job}")).GetRawText() + (await cluster.DoAsync($"GET /api/jobs/{job}/executions")).GetRawText();
+
+    private static bool IsNotThere(int status, string text) =>
+        status is 404 or 409 || text.Contains("is used by a job") || text.Contains("is taken by a job") || text == """{"items":[],"next":null}""";
+
+    // A page says in its own words that a job is not there.
+    private static bool IsPage(RouteRow row) => !row.Request.Contains(" /api/") && !row.Request.Contains(" /v1/");
+
+    private static string Fill(string request, ExecutionId run, string dkronId) => Placeholder().Replace(request, part => part.Groups["noun"].Value switch
+    {
+        "executions" when part.Value == "{job}" => run.Job.Value,
+        "executions" => request.Contains("/v1/") ? dkronId : run.ToString(),
+        "jobs" => run.Job.Value,
+        "nodes" => "a",
+        "pauses" => PauseRule.IdOf(new JobLabel("team", "web")),
+        _ => "own",
+    });
+
+    private void Expect(bool holds, string otherwise)
+    {
+        if (!holds) wrong.Add(otherwise);
+    }
+
+    private void AssertNothingWrong() => Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+
+    [GeneratedRegex(@"(?<=(?<noun>\w*)/)\{[^}]*\}", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Placeholder();
+
+    /// <param name="Team">Of the job on which it is tried.</param>
+    private sealed record Walk(Role Role, bool Limited, string Team)
+    {
+        public bool Covers => !Limited || Team == "web";
+
+        public bool May(Who who) => who.Admits(Role, Limited);
+
+        public override string ToString() => $"{Role} of {(Limited ? "web" : "all")} on {Team}";
+    }
+}

@@ -1,0 +1,96 @@
+using System.Buffers.Text;
+using System.Text;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Dcron.SystemTests.Access;
+
+/// <summary>What teams that share a cluster learn of each other, and what is recorded of them.</summary>
+[Collection(AskingCollection.Name)]
+public sealed class TeamsSpec(AskingCluster cluster)
+{
+    private IDcronClient Client => cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+
+    [Fact]
+    public async Task A_token_cannot_pass_for_somebody_else()
+    {
+        await cluster.DoAsync("PUT /api/jobs/invoices", AskingCluster.Document("invoices", "billing"));
+        var token = await cluster.TokenAsync("mallory", Role.Operator, "billing");
+        foreach (var name in new[] { "intermediate", "ada@example.org" })
+        {
+            var wish = $$$"""{"name": "{{{name}}}", "role": "operator", "labels": {"team": "billing"}}""";
+            token = (await cluster.SendAsync(token, "POST /api/tokens", wish)).Json.GetProperty("token").GetString()!;
+        }
+
+        await cluster.SendAsync(token, "POST /api/jobs/invoices/pause");
+
+        Assert.Equal("mallory's token ada@example.org", (await cluster.DoAsync("GET /api/jobs/invoices")).GetProperty("paused").GetProperty("by").GetString());
+        var entry = (await cluster.DoAsync("GET /api/audit?who=ada@example.org&action=job.pause")).GetProperty("items")[0];
+        Assert.Equal("token created by mallory", entry.GetProperty("detail").GetString());
+    }
+
+    [Theory]
+    [InlineData("executions", "/api/executions?state=ended&limit=1")]
+    [InlineData("of-job", "/api/jobs/paged-of-job/executions?limit=1")]
+    [InlineData("audit", "/api/jobs/paged-audit/audit?limit=1")]
+    public async Task A_cursor_tells_a_team_nothing_and_works_on_another_node(string name, string list)
+    {
+        var job = "paged-" + name;
+        await cluster.JobWithRunAsync(job, job);
+        await cluster.JobWithRunAsync(job, job);
+        var token = await cluster.TokenAsync(job, Role.Viewer, job);
+
+        // The other node learns of the job, and the history of its runs, a moment after they were answered.
+        var both = list.Replace("limit=1", "limit=2", StringComparison.Ordinal);
+        foreach (var endpoint in new[] { cluster.Endpoint, cluster.OtherEndpoint })
+        {
+            await Until.TrueAsync($"{endpoint} lists two items", async () =>
+                await cluster.SendAsync(token, $"GET {endpoint}{both}") is { Status: 200 } page && page.Json.GetProperty("items").GetArrayLength() == 2);
+        }
+
+        var first = (await cluster.SendAsync(token, "GET " + list)).Json;
+        var cursor = first.GetProperty("next").GetString()!;
+        var second = (await cluster.SendAsync(token, $"GET {cluster.OtherEndpoint}{list}&cursor={cursor}")).Json;
+
+        // Each plain cursor holds a time in digits.
+        Assert.DoesNotMatch("[0-9]{8}", Encoding.Latin1.GetString(Base64Url.DecodeFromChars(cursor)));
+        Assert.NotEqual(first.GetProperty("items")[0].GetProperty("id").GetString(), second.GetProperty("items")[0].GetProperty("id").GetString());
+        Assert.Equal(400, (await cluster.SendAsync(token, $"GET {list}&cursor={cursor[4..]}")).Status);
+    }
+
+    [Fact]
+    public async Task A_pause_records_whether_an_administrator_set_it()
+    {
+        var (token, client) = (await cluster.TokenAsync("pauser", Role.Operator, "halted"), Client);
+        await cluster.DoAsync("PUT /api/jobs/halted", AskingCluster.Document("halted", "halted"));
+        var label = new JobLabel("team", "halted");
+
+        foreach (var (caller, expected) in new[] { (cluster.Admin, true), (token, false) })
+        {
+            await cluster.SendAsync(caller, "POST /api/jobs/halted/pause");
+            await cluster.SendAsync(caller, "POST /api/pauses", """{"label": "team=halted"}""");
+
+            Assert.Equal(expected, (await client.FindJobAsync(JobId.Of("halted"), default))!.Pause!.ByAdministrator);
+            Assert.Equal(expected, (await client.ListPausesAsync(default)).Single(rule => rule.Label == label).ByAdministrator);
+        }
+
+        await cluster.DoAsync("DELETE /api/pauses/" + PauseRule.IdOf(label));
+    }
+
+    [Fact]
+    public async Task A_pause_from_a_backup_keeps_its_start()
+    {
+        var (client, began) = (Client, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
+        var rule = (await client.PauseJobsAsync(new SetPause(new JobLabel("team", "restored"), "", "", null) { At = began }, default)).Rule!;
+        await client.LiftPauseAsync(rule.Id, default);
+
+        Assert.Equal(began, rule.At);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using Dcron.Runners.Platform;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>Files by which a test steers commands and watches them from outside Dcron. A command that waits gives up when the folder is deleted.</summary>
+internal sealed class Gates(string folder)
+{
+    public string Folder => folder;
+
+    /// <summary>Shell text that records a start, with the command's process and its parent, the shim.</summary>
+    public string Begin(string job) => $"echo $$ $PPID >> '{PathOf(job + ".starts")}'";
+
+    /// <summary>Shell text that waits until the gate is opened.</summary>
+    public string Wait(string gate) => $"until [ -e '{PathOf(gate)}' ]; do [ -d '{folder}' ] || exit 99; sleep 0.2; done";
+
+    /// <summary>Shell text that opens a gate.</summary>
+    public string Opens(string gate) => $": > '{PathOf(gate)}'";
+
+    /// <summary>A command that prints before and after a gate, which has the job's name unless another is given.</summary>
+    public string Command(string job, int exitCode = 0, string? gate = null) => $"echo before; {Begin(job)}; {Wait(gate ?? job)}; echo after; exit {exitCode}";
+
+    /// <summary>A command that only SIGKILL ends.</summary>
+    public string IgnoringSigterm(string job) => $"trap '' TERM; {Command(job)}";
+
+    /// <summary>A command that ends at once. It leaves a daemon behind that prints after the gate, and then opens <c>JOB.wrote</c>.</summary>
+    public string LeavingDaemon(string job) => $"({Wait(job)}; echo late && {Opens(job + ".wrote")}) & {Begin(job)}";
+
+    public void Open(string gate) => File.WriteAllText(PathOf(gate), "");
+
+    public bool IsOpen(string gate) => File.Exists(PathOf(gate));
+
+    public int Starts(string job) => Lines(job).Length;
+
+    /// <summary>The process of the job's first start.</summary>
+    public int Pid(string job) => Number(job, 0);
+
+    public int Shim(string job) => Number(job, 1);
+
+    public bool Runs(string job) => IsAlive(Pid(job));
+
+    public static bool IsAlive(int pid) => ProcessIdentity.Of(pid) is not null;
+
+    public static void Signal(int pid, int signal) => Assert.Equal(0, LibC.kill(pid, signal));
+
+    public static Task UntilGoneAsync(int pid) => Until.TrueAsync($"process {pid} has ended", () => !IsAlive(pid));
+
+    public Task UntilOpenAsync(string gate) => Until.TrueAsync($"{gate} is open", () => IsOpen(gate));
+
+    public Task UntilBegunAsync(params string[] jobs) =>
+        Until.TrueAsync($"{string.Join(", ", jobs)} began", () => jobs.All(job => Starts(job) > 0));
+
+    public Task UntilEndedAsync(params string[] jobs) => Until.TrueAsync($"{string.Join(", ", jobs)} ended", () => !jobs.Any(Runs));
+
+    public string PathOf(string name) => Path.Combine(folder, name);
+
+    private string[] Lines(string job) => IsOpen(job + ".starts") ? File.ReadAllLines(PathOf(job + ".starts")) : [];
+
+    private int Number(string job, int field) => int.Parse(Lines(job)[0].Split(' ')[field], CultureInfo.InvariantCulture);
+}

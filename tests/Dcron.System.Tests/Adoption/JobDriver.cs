@@ -1,0 +1,95 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>Runs shell jobs once each through the command line, and reads their executions by the job's name.</summary>
+/// <param name="dcron">Takes a command line and its standard input.</param>
+internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<string> logs)
+{
+    private const int Unreachable = 3;
+
+    private readonly Dictionary<string, string> executions = [];
+
+    /// <summary>Talks to the API of a node without authentication.</summary>
+    public static JobDriver Of(Func<TestNode> asked, Func<string> logs) => new(
+        (line, input) => CliRun.OfAsync(line.Split(' '), input, $"{asked().Http.BaseAddress}", terminal => terminal with { Clock = TimeProvider.System }),
+        logs);
+
+    public string IdOf(string job) => executions[job];
+
+    /// <summary>Tries again while there is no scheduler, or it does not know of a new executor yet.</summary>
+    public async Task<CliRun> TryAsync(string line, string input = "")
+    {
+        CliRun? run = null;
+        await UntilAsync($"an answer to '{line}'", async () =>
+            (run = await dcron(line, input)).ExitCode != Unreachable && !run.Error.Contains("no eligible node", StringComparison.Ordinal));
+        return run!;
+    }
+
+    public async Task<string> DcronAsync(string line, string input = "") => TestMachine.Done(await TryAsync(line, input));
+
+    /// <param name="fields">Further fields of the job. Without <c>schedule</c> and <c>after</c> it only runs manually.</param>
+    public Task ApplyAsync(string job, string command, object? fields = null)
+    {
+        var document = JsonSerializer.SerializeToNode(fields ?? new { })!.AsObject();
+        document["name"] = job;
+        document["work"] ??= new JsonObject();
+        (document["work"]!["kind"], document["work"]!["command"]) = ("shell", command);
+        if (!document.ContainsKey("after")) document["schedule"] ??= "@manually";
+        return DcronAsync("job apply -f -", document.ToJsonString());
+    }
+
+    /// <inheritdoc cref="ApplyAsync"/>
+    public async Task RunAsync(string job, string command, object? fields = null)
+    {
+        await ApplyAsync(job, command, fields);
+        await RunAgainAsync(job, job);
+    }
+
+    /// <param name="alias">Takes the place of the job's name when this execution is read.</param>
+    public async Task RunAgainAsync(string job, string alias) => executions[alias] = (await DcronAsync($"job run {job} --key {alias}")).Trim();
+
+    public async Task<JsonNode> ExecutionAsync(string job) => JsonNode.Parse(await DcronAsync($"execution show {IdOf(job)} -o json"))!;
+
+    public async Task<JsonNode> UntilAttemptAsync(string job, string what, Func<JsonNode, bool> holds)
+    {
+        JsonNode? attempt = null;
+        await Until.TrueAsync(
+            $"{job} {what}",
+            async () => (attempt = (await ExecutionAsync(job))["attempts"]!.AsArray().FirstOrDefault()) is { } one && holds(one),
+            () => $"{attempt}\n{logs()}");
+        return attempt!;
+    }
+
+    /// <summary>The scheduler knows that they have started.</summary>
+    public async Task UntilStartedAsync(params string[] jobs)
+    {
+        foreach (var job in jobs) await UntilAttemptAsync(job, "has started", attempt => attempt["startedAt"] is not null);
+    }
+
+    /// <summary>The execution once it has an outcome and its attempts have ended.</summary>
+    public async Task<JsonNode> EndOfAsync(string job)
+    {
+        JsonNode? execution = null;
+        await UntilAsync($"{job} has ended", async () =>
+            (execution = await ExecutionAsync(job))["outcome"] is not null && execution["attempts"]!.AsArray().All(one => $"{one!["state"]}" == "ended"));
+        return execution!;
+    }
+
+    /// <summary>Waits for the end, and then for the history, which may get an attempt's output later than the scheduler its outcome.</summary>
+    /// <param name="attempts">Each as its outcome, exit code and output, separated by spaces.</param>
+    public async Task EndsWithAsync(string job, params string[] attempts)
+    {
+        var execution = await EndOfAsync(job);
+        Assert.True(attempts[^1].Split(' ')[0] == $"{execution["outcome"]}", $"{execution}\n{logs()}");
+        await UntilAsync($"the history has {job}", async () =>
+            (execution = await ExecutionAsync(job))["attempts"]!.AsArray().All(one => one!["output"] is not null));
+        Assert.Equal(attempts, execution["attempts"]!.AsArray().Select(one => $"{one!["outcome"]} {one["exitCode"]} {one["output"]}"));
+    }
+
+    public Task UntilAsync(string what, Func<Task<bool>> holds) => Until.TrueAsync(what, holds, logs);
+
+    public Task UntilLoggedAsync(TestNode node, string text, int times = 1) =>
+        Until.TrueAsync($"{node.Name} logs '{text}'", () => node.Log.Split(text).Length > times, logs);
+}

@@ -1,0 +1,42 @@
+using Dcron.SystemTests.EndToEnd;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>Without adoption the shim still reads what commands and their daemons print, so none dies of SIGPIPE with its node.</summary>
+public sealed class OrphansWaitSpec
+{
+    [Fact]
+    public async Task A_command_that_prints_runs_to_its_end_after_a_crash_and_a_daemon_outlives_a_stop()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
+        await using var one = await OneNode.StartAsync("dcron.executor.orphans=wait");
+        var node = one.Process;
+        var jobs = JobDriver.Of(() => node, () => node.Log);
+        var gates = new Gates(one.Directory);
+        await jobs.RunAsync("prints", $"{gates.Begin("prints")}; {gates.Wait("prints")}; seq 100000 && {gates.Opens("printed")}");
+        await gates.UntilBegunAsync("prints");
+        await node.KillAsync();
+        node.Restart();
+        await jobs.UntilLoggedAsync(node, "1 of them are still running");
+
+        gates.Open("prints");
+
+        var execution = await jobs.EndOfAsync("prints");
+        Assert.Equal(("Lost", true), ($"{execution["outcome"]}", gates.IsOpen("printed")));
+        Assert.Contains("it went on to its end", $"{execution["reason"]}", StringComparison.Ordinal);
+        await Gates.UntilGoneAsync(gates.Shim("prints"));
+
+        await jobs.RunAsync("daemon", gates.LeavingDaemon("daemon"));
+        await jobs.RunAsync("lasting", gates.LeavingDaemon("lasting"));
+        await jobs.EndOfAsync("daemon");
+        await jobs.EndOfAsync("lasting");
+        Assert.Equal(0, await node.TerminateAsync());
+        gates.Open("daemon");
+        await gates.UntilOpenAsync("daemon.wrote");
+
+        // The shim is no descendant of the test any more, and the test kit must end it all the same.
+        var shim = Assert.Single(node.Shims.Running);
+        await node.Shims.DisposeAsync();
+        await Gates.UntilGoneAsync(shim);
+    }
+}

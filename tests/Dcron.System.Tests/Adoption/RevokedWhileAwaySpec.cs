@@ -1,0 +1,64 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>A real executor that is revoked between a crash and its next start. Its scheduler runs in the test's process.</summary>
+public sealed class RevokedWhileAwaySpec : IAsyncDisposable
+{
+    private readonly ShimMachine machine = new();
+    private readonly TestMachine first = new("first"), worker = new("worker");
+
+    private Gates Gates => machine.Gates;
+
+    [Fact]
+    public async Task Its_next_process_ends_the_commands_whether_it_must_ask_or_knows_from_its_files()
+    {
+        TestMachine.Done(await first.InitAsync());
+        await first.StartAsync();
+        TestMachine.Done(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
+        await using var node = TestNode.StartAsSetUp("worker", worker.Data, new HttpClient());
+        var jobs = new JobDriver((line, input) => first.DcronAsync(line, input), () => $"{first.Log}\n===== worker\n{node.Log}");
+        await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
+        // Nothing fences a job that allows overlap.
+        await jobs.RunAsync("asked", Gates.Command("asked"), new { target = new { tags = new { kind = "worker" } }, overlap = "allow" });
+        await Gates.UntilBegunAsync("asked");
+        await node.KillAsync();
+        await jobs.DcronAsync("node revoke worker --timeout 2m");
+
+        await StartEndsAsync(node, "asked");
+
+        File.Copy(first.TrustFile("cluster.json"), worker.TrustFile("cluster.json"), overwrite: true);
+        await LeaveCommandAsync("known");
+        await StartEndsAsync(node, "known");
+        Assert.Contains("dcrond cannot start", node.Log, StringComparison.Ordinal);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await machine.DisposeAsync();
+        await first.DisposeAsync();
+        await worker.DisposeAsync();
+    }
+
+    private async Task StartEndsAsync(TestNode node, string job)
+    {
+        Assert.True(Gates.Runs(job), node.Log);
+        var logged = node.Log.Length;
+
+        node.Restart();
+
+        Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
+        Assert.Contains("The node worker was revoked", node.Log[logged..], StringComparison.Ordinal);
+        await Gates.UntilEndedAsync(job);
+        await Gates.UntilGoneAsync(Gates.Shim(job));
+    }
+
+    private async Task LeaveCommandAsync(string job)
+    {
+        machine.Options = machine.Options with { SocketFolder = Path.Combine(worker.Data, "worker.shims") };
+        var predecessor = await machine.StartAsync();
+        predecessor.Start(job, Gates.Command(job));
+        await Gates.UntilBegunAsync(job);
+        await predecessor.CrashAsync();
+    }
+}

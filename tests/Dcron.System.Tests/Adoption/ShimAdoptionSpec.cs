@@ -1,0 +1,289 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using System.Text;
+using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Testing.Processes;
+using static Dcron.SystemTests.Adoption.ShimClient;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>What a real shim does while its node is away, and what it tells the node's next process.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class ShimAdoptionSpec : IAsyncDisposable
+{
+    private readonly ShimMachine machine = new();
+
+    private Gates Gates => machine.Gates;
+
+    public ValueTask DisposeAsync() => machine.DisposeAsync();
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(120)]
+    public async Task A_successor_gets_the_true_exit_code_end_time_and_output_however_long_the_socket_path_is(int folderLength)
+    {
+        machine.Options = machine.Options with { SocketFolder = Gates.PathOf(new string('d', folderLength)) };
+        var first = await machine.StartAsync();
+        first.Start("ended", Gates.Command("ended", exitCode: 3));
+        first.Start("running", Gates.Command("running"));
+        await Gates.UntilBegunAsync("ended", "running");
+        await first.CrashAsync();
+        var openedAt = TimeProvider.System.Now();
+        Gates.Open("ended");
+        await Gates.UntilEndedAsync("ended");
+
+        var second = await machine.StartAsync();
+        var (ended, running) = (second.Follow("ended"), second.Follow("running"));
+
+        Assert.Equal((Outcome.Failed, 3, "before\nafter\n"), await ended.ResultAsync());
+        Assert.InRange((await ended.EndAsync()).At!.Value, openedAt, TimeProvider.System.Now());
+        Assert.NotNull(ended.Usage);
+        await running.UntilOutputAsync("before\n");
+        var held = second.Adopted["running"];
+        Assert.Equal((RunOf("running", "").Attempt.Id, new Incarnation(1), Due), (held.Id, held.Owner, held.StartedAt));
+        Assert.Equal(ProcessIdentity.Of(Gates.Pid("running")), held.Process);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(machine.Options.SocketFolder!));
+        Gates.Open("running");
+        Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await running.ResultAsync());
+
+        second.Settle("ended", "running");
+        await Gates.UntilGoneAsync(Gates.Shim("running"));
+        await second.CrashAsync();
+        await machine.Shims.UntilNoneAsync();
+        Assert.Empty(machine.Sockets);
+        Assert.Empty(first.Warnings.Concat(second.Warnings));
+    }
+
+    [Fact]
+    public async Task Orders_that_the_shim_had_not_read_at_the_crash_start_once_and_are_all_adopted()
+    {
+        var first = await machine.StartAsync();
+        await first.Start("probe", Gates.Begin("probe")).EndAsync();
+        first.Settle("probe");
+        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigStop);
+        string[] jobs = ["a", "b", "c"];
+        foreach (var job in jobs) first.Start(job, $"{Gates.Begin(job)}; echo {job}");
+        await first.UntilOrderedAsync(jobs.Length);
+        var crashed = first.CrashAsync();
+
+        var attaching = machine.StartAsync();
+        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigCont);
+        await crashed;
+        var second = await attaching;
+
+        Assert.Equal(jobs, second.Adopted.Keys.Order(StringComparer.Ordinal));
+        foreach (var job in jobs) Assert.Equal((Outcome.Succeeded, 0, $"{job}\n"), await second.Follow(job).ResultAsync());
+        Assert.All(jobs, job => Assert.Equal(1, Gates.Starts(job)));
+    }
+
+    [Fact]
+    public async Task A_result_stays_unchanged_through_any_number_of_crashes_until_it_is_settled()
+    {
+        var node = await machine.StartAsync();
+        await node.Start("settled", "true").EndAsync();
+        var end = await node.Start("open", $"{Gates.Begin("open")}; echo kept; exit 4").EndAsync();
+        node.Settle("settled");
+
+        for (var crash = 0; crash < 2; crash++)
+        {
+            await node.CrashAsync();
+            node = await machine.StartAsync();
+            Assert.Equal("open", Assert.Single(node.Adopted.Keys));
+            Assert.Equal((end, "kept\n"), (await node.Follow("open").EndAsync(), node.Adopted["open"].Output.ToText()));
+        }
+
+        node.Settle("open");
+        await Gates.UntilGoneAsync(Gates.Shim("open"));
+    }
+
+    [Fact]
+    public async Task A_gigabyte_of_output_without_a_node_blocks_nothing_and_a_reader_resumes_at_its_offset()
+    {
+        const long gigabyte = 1 << 30;
+        var first = await machine.StartAsync();
+        var command = $"echo before; {Gates.Begin("flood")}; {Gates.Wait("flood")}; head -c {gigabyte} /dev/zero; printf 'after---'";
+        await first.Start(RunOf("flood", command) with { Output = new OutputBuffer(16) }).UntilOutputAsync("before\n");
+        await Gates.UntilBegunAsync("flood");
+        await first.CrashAsync();
+        Gates.Open("flood");
+        await Gates.UntilEndedAsync("flood");
+
+        var flood = (await machine.StartAsync()).Follow("flood");
+
+        Assert.Equal(Outcome.Succeeded, (await flood.EndAsync()).Outcome);
+        Assert.Equal(new OutputPart(7, "\u2400", 8, 0), flood.Output.Read(7, 100, ended: true));
+        Assert.Equal(new OutputPart(gigabyte + 7, "after---", gigabyte + 15, gigabyte - 1), flood.Output.Read(8, 100, ended: true));
+        Assert.InRange(ProcessStat.Of(Gates.Shim("flood"))!.Value.Pages * Environment.SystemPageSize, 1, gigabyte / 4);
+    }
+
+    [Fact]
+    public async Task A_secret_that_is_split_by_the_crash_and_then_rotated_is_masked_and_half_read_input_goes_on()
+    {
+        machine.WriteSecret("token", "first-half|second-half");
+        var first = await machine.StartAsync();
+        var work = new ShellWork
+        {
+            Command = $"read line; printf '%s: %s' $line \"${{S%|*}}\"; {Gates.Begin("job")}; {Gates.Wait("job")}; echo \"|${{S#*|}}\"; wc -c",
+            Environment = ImmutableSortedDictionary<string, string>.Empty.Add("S", "${secret:token}"),
+            Stdin = "token\n" + new string('x', 1_000_000),
+        };
+        await first.Start(RunOf("job", work)).UntilOutputAsync("token: ");
+        await first.CrashAsync();
+        machine.WriteSecret("token", "the-rotated-value");
+
+        var adopted = (await machine.StartAsync()).Follow("job");
+        Assert.Equal("token: ", adopted.Output.ToText());
+        Gates.Open("job");
+
+        Assert.Equal((Outcome.Succeeded, 0, "token: ***\n1000000\n"), await adopted.ResultAsync());
+    }
+
+    [Fact]
+    public async Task Timeout_kill_grace_and_limits_need_no_node()
+    {
+        machine.Rules = machine.Rules with { Limits = AttemptLimits.None with { CpuTime = TimeSpan.FromSeconds(1) } };
+        var first = await machine.StartAsync();
+        var late = RunOf("late", Gates.IgnoringSigterm("late"));
+        var lateOne = first.Start(late with { Attempt = late.Attempt with { Timeout = TimeSpan.FromSeconds(1), KillGrace = TimeSpan.FromSeconds(0.1) } });
+        var hoard = $"{Gates.Begin("greedy")}; {Gates.Wait("away")}; x=$(printf %12000000s); {Gates.Wait("never")}";
+        first.Start(RunOf("greedy", new ShellWork { Command = hoard, MemoryLimit = 8 << 20 }));
+        first.Start("busy", $"ulimit -c 0; {Gates.Begin("busy")}; {Gates.Wait("away")}; while :; do :; done");
+        await Gates.UntilBegunAsync("greedy", "busy");
+        await Until.TrueAsync("the third is ordered", () => first.Shims.Adoptable == 3 || lateOne.HasEnded);
+        await first.CrashAsync();
+        Gates.Open("away");
+        await Gates.UntilEndedAsync("greedy", "busy");
+
+        var second = await machine.StartAsync();
+
+        Assert.Equal((Outcome.TimedOut, "it ran longer than its timeout"), await second.Follow("late").ReasonAsync());
+        Assert.EndsWith("and its limit is 8MiB", (await second.Follow("greedy").EndAsync()).Reason, StringComparison.Ordinal);
+        Assert.Equal((Outcome.Failed, "killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time"), await second.Follow("busy").ReasonAsync());
+    }
+
+    [Fact]
+    public async Task A_stop_keeps_its_reason_across_a_crash_and_a_successor_can_stop_and_kill()
+    {
+        var first = await machine.StartAsync();
+        var deaf = first.Start("deaf", Gates.IgnoringSigterm("deaf"));
+        first.Start("plain", Gates.Command("plain"));
+        await Gates.UntilBegunAsync("deaf", "plain");
+        deaf.Stop.Request(Outcome.Cancelled, "killed by ada");
+        await first.CrashAsync();
+
+        var second = await machine.StartAsync();
+        var plain = second.Follow("plain");
+        plain.Stop.Request(Outcome.Cancelled, "killed by grace");
+        Assert.Equal((Outcome.Cancelled, "killed by grace"), await plain.ReasonAsync());
+        Assert.True(Gates.Runs("deaf"));
+        deaf = second.Follow("deaf");
+        deaf.Stop.Kill();
+
+        Assert.Equal((Outcome.Cancelled, "killed by ada"), await deaf.ReasonAsync());
+        Assert.False(Gates.Runs("deaf") || Gates.Runs("plain"));
+    }
+
+    [Fact]
+    public async Task Three_shims_coexist_after_upgrades_have_replaced_the_program_and_its_runtime()
+    {
+        var (installed, program) = (Gates.PathOf("installed"), machine.Program);
+        machine.WriteSecret("token", "a-long-secret");
+        machine.Program = await InstallAsync(installed);
+        var first = await machine.StartAsync();
+        Assert.Equal(Outcome.Succeeded, (await LaunchWarmUp.RunAsync(first.Runners, ShimClient.Node, 1024, TimeProvider.System)).Outcome);
+        var files = Directory.GetFiles(installed, "*", SearchOption.AllDirectories);
+        foreach (var file in files) File.Delete(file);
+        foreach (var file in files.Where((_, i) => i % 2 == 0)) await File.WriteAllTextAsync(file, "another release", Encoding.ASCII, CancellationToken.None);
+
+        // Each of these needs code that the warm-up has not run.
+        var rich = new ShellWork
+        {
+            Command = $"{Gates.Begin("one")}; {Gates.Wait("one")}; (printf '\\200 '; cat) >&2", Stdin = "${secret:token}\n",
+            OutputEncoding = "windows-1252", MarkStderr = true, MemoryLimit = 1 << 30,
+        };
+        var one = RunOf("one", rich);
+        first.Start(one with { Attempt = one.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Gates.PathOf("copies"))] } });
+        first.Start("stopped", Gates.Command("stopped"));
+        Assert.StartsWith("not started: ", (await first.Start("long", "true " + new string('x', 4_000_000)).EndAsync()).Reason, StringComparison.Ordinal);
+        await Gates.UntilBegunAsync("one", "stopped");
+        await first.CrashAsync();
+        machine.Program = program;
+        var second = await machine.StartAsync();
+        second.Start("two", Gates.Command("two", exitCode: 2));
+        await Gates.UntilBegunAsync("two");
+        await second.CrashAsync();
+        var third = await machine.StartAsync();
+        var three = third.Start("three", Gates.Command("three"));
+        await Gates.UntilBegunAsync("three");
+
+        string[] jobs = ["one", "two", "three"];
+        Assert.Equal(jobs.Select(Gates.Shim).Order(), machine.Shims.Running.Order());
+        var stopped = third.Follow("stopped");
+        stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
+        foreach (var job in jobs) Gates.Open(job);
+        Assert.Equal((Outcome.Cancelled, "killed by ada"), await stopped.ReasonAsync());
+        Assert.Equal((Outcome.Succeeded, 0, "stderr: € ***\n"), await third.Follow("one").ResultAsync());
+        Assert.Equal("stderr: € ***\n", await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Gates.PathOf("copies")))));
+        Assert.Equal((Outcome.Failed, 2, "before\nafter\n"), await third.Follow("two").ResultAsync());
+        Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await three.ResultAsync());
+        third.Settle([.. jobs, "stopped", "long"]);
+        await third.CrashAsync();
+        await machine.Shims.UntilNoneAsync();
+        Assert.Empty(machine.Sockets);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_daemon_that_a_command_left_behind_may_write_without_a_node_and_the_shim_ends_with_it(bool adopts)
+    {
+        machine.Options = machine.Options with { Adopts = adopts };
+        var node = await machine.StartAsync();
+        Assert.Equal((Outcome.Succeeded, 0, ""), await node.Start("daemon", Gates.LeavingDaemon("daemon")).ResultAsync());
+        node.Settle("daemon");
+        await node.CrashAsync();
+        if (adopts) await Until.TrueAsync("the shim awaits no successor", () => machine.Sockets.Length == 0);
+
+        Gates.Open("daemon");
+
+        await Gates.UntilOpenAsync("daemon.wrote");
+        await machine.Shims.UntilNoneAsync();
+    }
+
+    [Fact]
+    public async Task Without_adoption_a_command_may_print_after_the_crash_and_no_successor_gets_it()
+    {
+        machine.Options = machine.Options with { Adopts = false };
+        var first = await machine.StartAsync();
+        first.Start("job", $"{Gates.Begin("job")}; {Gates.Wait("job")}; seq 100000 && {Gates.Opens("printed")}");
+        await Gates.UntilBegunAsync("job");
+        await first.CrashAsync();
+
+        Assert.Empty((await machine.StartAsync()).Adopted);
+        Gates.Open("job");
+
+        await Gates.UntilOpenAsync("printed");
+        await Gates.UntilGoneAsync(Gates.Shim("job"));
+        Assert.False(Directory.Exists(machine.Options.SocketFolder));
+    }
+
+    // As in a package, where the runtime is among the program's files. Hard links, where the file system allows them, save 100 MB of copying.
+    private static async Task<string[]> InstallAsync(string folder)
+    {
+        const string script = """
+            put() { mkdir -p "$1"; to=$1; shift; cp -RLl "$@" "$to" 2>/dev/null || cp -RLn "$@" "$to"; }
+            runtime=$(cd "$1/../../.." && pwd)
+            put "$3" "$runtime/dotnet" "$runtime/host" "$runtime/shared" && put "$3/app" "$2"/*.dll "$2"/dcrond.*.json
+            """;
+        await new Command("sh", "-c", script, "sh", RuntimeEnvironment.GetRuntimeDirectory(), Path.GetDirectoryName(TestNode.Program)!, folder).OutputAsync();
+        return [Path.Combine(folder, "dotnet"), Path.Combine(folder, "app", "dcrond.dll"), "shim"];
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>What one process of a node does with shims, without Akka. It enforces no timeout itself.</summary>
+internal sealed class ShimClient : IBootClock
+{
+    public const string Node = "n1";
+
+    public static readonly DateTimeOffset Due = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
+
+    private static readonly ConcurrentDictionary<string, DateTimeOffset> DueOfTest = [];
+
+    private readonly BootClock bootClock = new();
+
+    public ShimClient(ShimOptions options, NodeRules rules)
+    {
+        Shims = new Shims(options, Clock, this, Warnings.Enqueue);
+        Runners = RunnerSet.All(rules, [], Shims);
+    }
+
+    public Shims Shims { get; }
+
+    public RunnerSet Runners { get; }
+
+    /// <summary>Drives the pings and the attach timeout, so that a slow machine cannot make a shim look frozen.</summary>
+    public FakeTimeProvider Clock { get; } = new();
+
+    /// <summary>How old its messages look to a shim, which counts the fence from the last one.</summary>
+    public TimeSpan Lag { get; set; }
+
+    public ConcurrentQueue<string> Warnings { get; } = [];
+
+    /// <summary>By job name.</summary>
+    public Dictionary<string, ShimCommand> Adopted { get; private set; } = [];
+
+    long IBootClock.Milliseconds => bootClock.Milliseconds - (long)Lag.TotalMilliseconds;
+
+    /// <summary>An adoptable attempt without timeout or fence. Its context is the job's name.</summary>
+    public static Run RunOf(string job, ShellWork work)
+    {
+        // A node whose shim has died searches the whole machine for its attempts, and must not find those of another test.
+        var due = DueOfTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ => Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000)));
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), due), Node, 1);
+        var attempt = new ArmedAttempt(id, Due, Trigger.Schedule, 1, work, null, TimeSpan.FromHours(1), HistoryPolicy.Default);
+        return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System) { Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, Fence: null) };
+    }
+
+    public static Run RunOf(string job, string command) => RunOf(job, new ShellWork { Command = command });
+
+    public async Task OpenAsync()
+    {
+        await Shims.OpenAsync().WaitAsync(Until.Patience, TimeProvider.System);
+        Adopted = Shims.TakeAdopted().ToDictionary(command => Encoding.UTF8.GetString(command.Context.Span));
+    }
+
+    public FollowedCommand Start(string job, string command) => Start(RunOf(job, command));
+
+    public FollowedCommand Start(Run run) => new(run, (its, stop) => Runners.RunAsync(its, stop).AsTask());
+
+    public FollowedCommand Follow(string job) => new(RunOf(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
+
+    /// <summary>The orders have left the node. The shim need not have read them.</summary>
+    public Task UntilOrderedAsync(int commands) => Until.TrueAsync($"{commands} commands are ordered", () => Shims.Adoptable == commands);
+
+    /// <summary>To a shim it is the same as a crash: the connection ends.</summary>
+    public Task CrashAsync() => Shims.DetachAsync().WaitAsync(Until.Patience, TimeProvider.System);
+
+    public void Settle(params string[] jobs)
+    {
+        foreach (var job in jobs) Shims.Settle(RunOf(job, "").Attempt.Id);
+        Shims.ForgetSettled();
+    }
+}

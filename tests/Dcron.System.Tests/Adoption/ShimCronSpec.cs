@@ -1,0 +1,91 @@
+using System.Runtime.Versioning;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>A watched line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, which see a temporary /etc/pam.d in a private mount namespace.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class ShimCronSpec : IAsyncDisposable
+{
+    private readonly ShimMachine machine;
+
+    public ShimCronSpec()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && Account.NodeIsRoot, "needs root on Linux");
+        machine = new ShimMachine();
+        machine.Program = ["unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/pam.d && exec \"$@\"", Gates.Folder, .. TestProgram()];
+        File.WriteAllText(Gates.PathOf("limits"), "root - as 65536\nroot - nofile 16\n");
+        File.WriteAllText(Gates.PathOf("cron"), $"""
+            auth required pam_permit.so
+            account required pam_permit.so
+            session required pam_limits.so conf={Gates.PathOf("limits")}
+            session required pam_exec.so type=close_session /usr/bin/touch {Gates.PathOf("closed")}
+
+            """);
+        File.WriteAllText(Gates.PathOf("sendmail"), $"#!/bin/sh\ncat >'{Gates.PathOf("mail")}' && {Gates.Opens("mailed")}\n");
+        File.SetUnixFileMode(Gates.PathOf("sendmail"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        // The wrapper's own PATH need not lead to dotnet.
+        string[] TestProgram() => ["env", $"PATH={Environment.GetEnvironmentVariable("PATH")}", .. machine.Program];
+    }
+
+    private Gates Gates => machine.Gates;
+
+    public ValueTask DisposeAsync() => machine.DisposeAsync();
+
+    [Fact]
+    public async Task Mails_the_output_and_closes_the_session_while_the_node_is_away()
+    {
+        var first = await machine.StartAsync();
+        first.Start(LineOf($"ulimit -Hv; {Gates.Command("job", exitCode: 3)}"));
+        await Gates.UntilBegunAsync("job");
+        await first.CrashAsync();
+
+        Gates.Open("job");
+
+        await Gates.UntilOpenAsync("mailed");
+        await Gates.UntilOpenAsync("closed");
+        Assert.EndsWith("\n\n65536\nbefore\nafter\n", await File.ReadAllTextAsync(Gates.PathOf("mail")), StringComparison.Ordinal);
+        var end = await (await machine.StartAsync()).Follow("job").EndAsync();
+        Assert.Equal((Outcome.Failed, 3), (end.Outcome, end.ExitCode));
+    }
+
+    [Fact]
+    public async Task A_timeout_during_the_mail_does_not_change_the_outcome()
+    {
+        await File.WriteAllTextAsync(Gates.PathOf("sendmail"), $"#!/bin/sh\n{Gates.Command("sendmail")}\n");
+        var command = (await machine.StartAsync()).Start(LineOf("echo full; exit 3"));
+        await Gates.UntilBegunAsync("sendmail");
+
+        command.Stop.TimeOut();
+        Gates.Open("sendmail");
+
+        var end = command.Stop.Explain(await command.EndAsync());
+        Assert.Equal((Outcome.Failed, 3), (end.Outcome, end.ExitCode));
+    }
+
+    [Fact]
+    public async Task Ends_the_orphan_of_a_killed_shim_and_closes_its_session()
+    {
+        var node = await machine.StartAsync();
+        var run = LineOf(Gates.IgnoringSigterm("job"));
+        var command = node.Start(run);
+        await Gates.UntilBegunAsync("job");
+        Assert.Equal(Gates.Pid("job"), new UnnotedWork().Find(run.Attempt.Id)?.Pid);
+
+        Gates.Signal(node.Shims.OwnPid!.Value, LibC.SigKill);
+
+        Assert.Equal(Outcome.Lost, (await command.EndAsync()).Outcome);
+        await Gates.UntilEndedAsync("job");
+        await Gates.UntilOpenAsync("closed");
+    }
+
+    private Run LineOf(string command) => ShimClient.RunOf("job", new ShellWork { Command = command, User = "root", Pam = true }) with
+    {
+        Cron = new CronLaunch { Sendmail = Gates.PathOf("sendmail") },
+    };
+}

@@ -1,0 +1,258 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>A real shim that is killed, frozen, told to end, or cannot start.</summary>
+public sealed class ShimFailureSpec : IAsyncDisposable
+{
+    private static readonly (Outcome, string) LostWithShim = (Outcome.Lost, "killed because the shim of node n1 ended while it ran");
+
+    private readonly ShimMachine machine = new();
+
+    private Gates Gates => machine.Gates;
+
+    public ValueTask DisposeAsync() => machine.DisposeAsync();
+
+    [Fact]
+    public async Task When_the_shim_is_killed_the_node_kills_its_commands_and_starts_a_new_one()
+    {
+        var node = await machine.StartAsync();
+        var command = node.Start("job", Gates.IgnoringSigterm("job"));
+        await Gates.UntilBegunAsync("job");
+
+        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
+
+        Assert.Equal(LostWithShim, await command.ReasonAsync());
+        await Gates.UntilEndedAsync("job");
+        Assert.Equal((Outcome.Succeeded, 0, "again\n"), await node.Start("next", "echo again").ResultAsync());
+        await Until.TrueAsync("a warning", () => !node.Warnings.IsEmpty);
+        Assert.StartsWith($"The shim (process {Gates.Shim("job")}) has ended: killed by SIGKILL.", Assert.Single(node.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_dead_shim_is_reported_for_an_hour_although_a_new_one_works()
+    {
+        var node = await machine.StartAsync();
+        node.Start("job", Gates.Command("job"));
+        await Gates.UntilBegunAsync("job");
+        Assert.Null(node.Shims.Problem);
+
+        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
+        await Gates.UntilEndedAsync("job");
+        await Until.TrueAsync("a warning", () => !node.Warnings.IsEmpty);
+        Assert.Equal(Outcome.Succeeded, (await node.Start("next", "true").EndAsync()).Outcome);
+
+        node.Clock.Advance(TimeSpan.FromMinutes(59));
+        Assert.Matches(@"^The shim died at \S+Z \(killed by SIGKILL\)", node.Shims.Problem);
+        node.Clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Null(node.Shims.Problem);
+    }
+
+    [Fact]
+    public async Task A_frozen_shim_is_killed_with_its_commands_after_a_minute_of_unanswered_pings()
+    {
+        var node = await machine.StartAsync();
+        var command = node.Start("job", Gates.Command("job"));
+        await command.UntilOutputAsync("before\n");
+        await Gates.UntilBegunAsync("job");
+        Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
+
+        await AdvanceUntilAsync(node, TimeSpan.FromSeconds(ShimConnection.MaxUnanswered / 4), () => command.HasEnded);
+
+        Assert.Equal(LostWithShim, await command.ReasonAsync());
+        await Gates.UntilEndedAsync("job");
+        await Gates.UntilGoneAsync(Gates.Shim("job"));
+    }
+
+    [Fact]
+    public async Task A_successor_kills_a_frozen_shim_after_the_attach_timeout()
+    {
+        await CrashUnderCommandAsync();
+        Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
+        await Until.TrueAsync("the shim is frozen", () => ProcessStat.Of(Gates.Shim("job"))?.State == "T");
+        var second = machine.NewClient();
+
+        var opening = second.OpenAsync();
+        second.Clock.Advance(machine.Options.AttachTimeout);
+        await opening;
+
+        Assert.Empty(second.Adopted);
+        Assert.Contains($"(process {Gates.Shim("job")}) does not respond", Assert.Single(second.Warnings), StringComparison.Ordinal);
+        await Gates.UntilGoneAsync(Gates.Shim("job"));
+        Assert.Equal(Outcome.Succeeded, (await second.Start("next", "true").EndAsync()).Outcome);
+        Assert.Single(machine.Sockets);
+    }
+
+    [Fact]
+    public async Task A_successor_removes_the_socket_of_a_dead_shim()
+    {
+        await CrashUnderCommandAsync();
+        var stale = Assert.Single(machine.Sockets);
+        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
+        await Until.TrueAsync("the shim is collected", () => ProcessStat.Of(Gates.Shim("job")) is null);
+
+        var second = await machine.StartAsync();
+
+        Assert.Empty(second.Adopted);
+        Assert.Empty(second.Warnings);
+        Assert.DoesNotContain(stale, machine.Sockets);
+    }
+
+    [Fact]
+    public async Task A_shim_that_is_terminated_without_a_node_ends_its_commands_and_itself()
+    {
+        await CrashUnderCommandAsync();
+
+        Shims.TerminateAll(machine.Options.SocketFolder!);
+
+        await Gates.UntilEndedAsync("job");
+        await machine.Shims.UntilNoneAsync();
+        Assert.Empty(machine.Sockets);
+    }
+
+    [Fact]
+    public async Task A_released_shim_lets_its_commands_finish_and_then_ends()
+    {
+        await CrashUnderCommandAsync();
+
+        Assert.Equal(1, Shims.ReleaseAll(machine.Options.SocketFolder!));
+        Gates.Open("job");
+
+        await Gates.UntilEndedAsync("job");
+        await machine.Shims.UntilNoneAsync();
+    }
+
+    [Fact]
+    public async Task A_stray_sigterm_ends_nothing_while_the_node_is_attached()
+    {
+        var node = await machine.StartAsync();
+        var command = node.Start("job", Gates.Command("job"));
+        await Gates.UntilBegunAsync("job");
+
+        Gates.Signal(Gates.Shim("job"), LibC.SigTerm);
+
+        await node.Start("next", Gates.Command("next")).UntilOutputAsync("before\n");
+        await Gates.UntilBegunAsync("next");
+        Assert.Equal(Gates.Shim("job"), Gates.Shim("next"));
+        Gates.Open("job");
+        Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
+        Assert.Empty(node.Warnings);
+    }
+
+    [Fact]
+    public async Task A_shim_whose_data_folder_is_deleted_lets_its_commands_finish_and_ends()
+    {
+        await CrashUnderCommandAsync($"{Gates.Begin("job")}; {Gates.Wait("job")}; echo late && {Gates.Opens("finished")}");
+
+        Directory.Delete(machine.Options.SocketFolder!, recursive: true);
+        Gates.Open("job");
+
+        await Gates.UntilOpenAsync("finished");
+        await machine.Shims.UntilNoneAsync();
+    }
+
+    [Fact]
+    public async Task A_shim_that_cannot_listen_runs_commands_and_the_node_warns()
+    {
+        Gates.Open("n1.shims");
+        var node = await machine.StartAsync();
+
+        var command = node.Start("job", Gates.Command("job"));
+        await Gates.UntilBegunAsync("job");
+
+        Assert.Equal(0, node.Shims.Adoptable);
+        Assert.Matches("cannot listen in .*Commands cannot be adopted", Assert.Single(node.Warnings));
+        Assert.Equal(node.Warnings.Single(), node.Shims.Problem);
+        Gates.Open("job");
+        Assert.Equal(Outcome.Succeeded, (await command.EndAsync()).Outcome);
+    }
+
+    [Fact]
+    public async Task While_the_shim_cannot_start_commands_fail_with_the_cause_and_afterwards_they_run()
+    {
+        var guard = $"[ -e '{Gates.PathOf("repaired")}' ] && exec \"$@\"; echo 'The runtime is missing.' >&2; exit 1";
+        machine.Program = ["sh", "-c", guard, "sh", .. machine.Program];
+        var node = machine.NewClient();
+        await node.OpenAsync();
+
+        var (outcome, reason) = await node.Start("early", Gates.Begin("early")).ReasonAsync();
+
+        Assert.Equal((Outcome.Failed, "not started: node n1 cannot start its shim: '/usr/bin/env' failed: The runtime is missing"), (outcome, reason));
+        Assert.Contains(node.Warnings, warning => warning.StartsWith("Cannot start the shim", StringComparison.Ordinal));
+        Assert.StartsWith("Cannot start the shim", node.Shims.Problem, StringComparison.Ordinal);
+        Gates.Open("repaired");
+        Assert.Equal(Outcome.Succeeded, (await node.Start("later", "true").EndAsync()).Outcome);
+        Assert.Equal(0, Gates.Starts("early"));
+        Assert.Null(node.Shims.Problem);
+    }
+
+    [Fact]
+    public async Task A_shim_that_hangs_at_its_start_is_killed_and_a_stop_does_not_wait_for_that()
+    {
+        machine.Program = ["sh", "-c", $"{Gates.Begin("hung")}; {Gates.Wait("never")}"];
+        var node = machine.NewClient();
+        await node.OpenAsync();
+        var (stopped, waiting) = (node.Start("stopped", "true"), node.Start("waiting", "true"));
+        await Gates.UntilBegunAsync("hung");
+
+        stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
+        Assert.Equal((Outcome.Failed, "stopped before it was started"), await stopped.ReasonAsync());
+        await AdvanceUntilAsync(node, machine.Options.AttachTimeout, () => waiting.HasEnded);
+
+        Assert.Contains("it did not respond", (await waiting.EndAsync()).Reason, StringComparison.Ordinal);
+        await Gates.UntilEndedAsync("hung");
+    }
+
+    [Fact]
+    public async Task Nothing_starts_after_the_node_has_detached()
+    {
+        var node = await machine.StartAsync();
+        await node.CrashAsync();
+
+        Assert.Equal((Outcome.Lost, CutOff.Reason(ShimClient.Node)), await node.Start("job", Gates.Begin("job")).ReasonAsync());
+        Assert.Equal(0, Gates.Starts("job"));
+    }
+
+    [Fact]
+    public async Task A_command_that_floods_its_output_does_not_keep_later_ones_from_reporting()
+    {
+        var node = await machine.StartAsync();
+        var flood = node.Start("flood", $"{Gates.Begin("flood")}; exec yes");
+        await Gates.UntilBegunAsync("flood");
+
+        await node.Start("quiet", Gates.Command("quiet")).UntilOutputAsync("before\n");
+
+        Assert.False(flood.HasEnded);
+        flood.Stop.Request(Outcome.Cancelled, "enough");
+        await flood.EndAsync();
+    }
+
+    [Fact]
+    public async Task The_open_file_limit_of_the_shim_counts_when_it_is_the_lower_one()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        machine.Program = ["/usr/bin/prlimit", "--nofile=300", .. machine.Program];
+
+        var node = await machine.StartAsync();
+        await node.Start("job", "true").EndAsync();
+
+        Assert.Equal(300, node.Runners.MeasureOpenFiles(1000)?.Limit);
+    }
+
+    private static Task AdvanceUntilAsync(ShimClient node, TimeSpan step, Func<bool> holds) => Until.TrueAsync("the node gives up", () =>
+    {
+        node.Clock.Advance(step);
+        return holds();
+    });
+
+    private async Task CrashUnderCommandAsync(string? command = null)
+    {
+        var node = await machine.StartAsync();
+        node.Start("job", command ?? Gates.Command("job"));
+        await Gates.UntilBegunAsync("job");
+        await node.CrashAsync();
+    }
+}

@@ -1,0 +1,149 @@
+using Dcron.Core.Primitives;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
+using static Dcron.SystemTests.Adoption.ShimClient;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>
+/// A real shim ends commands that must not overlap when their node stays away. The grace is an hour: it runs out because the node's
+/// messages carry old times, and never because the machine is slow.
+/// </summary>
+public sealed class ShimFenceSpec : IAsyncDisposable
+{
+    private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
+    private static readonly (Outcome, string) Fenced =
+        (Outcome.Lost, "terminated because node n1 did not reach a scheduler within its return grace, and the job forbids overlap");
+
+    private readonly ShimMachine machine = new();
+
+    private Gates Gates => machine.Gates;
+
+    public ValueTask DisposeAsync() => machine.DisposeAsync();
+
+    [Theory]
+    [InlineData(5_000, 3_750, 4_500)]
+    [InlineData(40_000, 30_000, 38_000)]
+    [InlineData(60_000, 50_000, 58_000)]
+    public void Sigterm_and_sigkill_come_before_the_grace_ends(long grace, long terminate, long kill) =>
+        Assert.Equal((terminate, kill), (new Fence(grace).TerminateAfter, new Fence(grace).KillAfter));
+
+    [Fact]
+    public async Task Ends_what_forbids_overlap_despite_its_kill_grace_and_lets_other_commands_run()
+    {
+        var first = await StartWithOldOrdersAsync();
+        first.Start(Exclusive("polite", Gates.Command("polite")));
+        first.Start(Exclusive("deaf", Gates.IgnoringSigterm("deaf")));
+        first.Start("free", Gates.Command("free"));
+        await Gates.UntilBegunAsync("polite", "deaf", "free");
+
+        await CrashLongAgoAsync(first, Grace);
+        await Gates.UntilEndedAsync("polite", "deaf");
+
+        var second = await machine.StartAsync();
+        Assert.Equal(Fenced, await second.Follow("polite").ReasonAsync());
+        Assert.Equal(Fenced, await second.Follow("deaf").ReasonAsync());
+        Gates.Open("free");
+        Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await second.Follow("free").ResultAsync());
+    }
+
+    [Fact]
+    public async Task Ends_nothing_while_the_node_that_started_it_is_attached()
+    {
+        var node = await StartWithOldOrdersAsync();
+        var command = node.Start(Exclusive("job", PrintsBetweenGates()));
+        await Gates.UntilBegunAsync("job");
+
+        node.Shims.Confirm();
+
+        await SurvivesAsync(command);
+    }
+
+    [Fact]
+    public async Task A_successor_that_attaches_and_pings_but_never_reaches_a_scheduler_does_not_lift_it()
+    {
+        var first = await StartWithOldOrdersAsync();
+        first.Start(Exclusive("job", Gates.Command("job")));
+        await Gates.UntilBegunAsync("job");
+        await CrashLongAgoAsync(first, TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfter) - TimeSpan.FromSeconds(2));
+
+        var second = await machine.StartAsync();
+        second.Clock.Advance(TimeSpan.FromSeconds(1));
+        await second.CrashAsync();
+        var third = await machine.StartAsync();
+        third.Clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(Fenced, await third.Follow("job").ReasonAsync());
+    }
+
+    [Fact]
+    public async Task A_confirmed_successor_lifts_it_until_it_crashes_too()
+    {
+        var first = await StartWithOldOrdersAsync();
+        first.Start(Exclusive("job", PrintsBetweenGates()));
+        first.Start(Exclusive("longer", Gates.Command("longer")));
+        await Gates.UntilBegunAsync("job", "longer");
+        await first.CrashAsync();
+        var second = await machine.StartAsync();
+
+        second.Lag = Grace;
+        second.Shims.Confirm();
+
+        await SurvivesAsync(second.Follow("job"));
+        Assert.True(Gates.Runs("longer"));
+        await second.CrashAsync();
+        await Gates.UntilEndedAsync("longer");
+    }
+
+    [Fact]
+    public async Task A_shim_that_was_frozen_beyond_the_grace_does_not_start_what_was_ordered_before()
+    {
+        var first = await machine.StartAsync();
+        await first.Start("probe", Gates.Begin("probe")).EndAsync();
+        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigStop);
+        first.Lag = Grace;
+        first.Start(Exclusive("job", Gates.Command("job")));
+        await first.UntilOrderedAsync(1);
+        var crashed = first.CrashAsync();
+
+        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigCont);
+        await crashed;
+
+        Assert.Equal(Fenced, await (await machine.StartAsync()).Follow("job").ReasonAsync());
+        Assert.Equal(0, Gates.Starts("job"));
+    }
+
+    private static Run Exclusive(string job, string command)
+    {
+        var run = RunOf(job, command);
+        return run with { Handover = run.Handover! with { Fence = Grace } };
+    }
+
+    private static Task CrashLongAgoAsync(ShimClient node, TimeSpan ago)
+    {
+        node.Lag = ago;
+        node.Shims.Confirm();
+        return node.CrashAsync();
+    }
+
+    // The shim has heard from this node just now, so it still starts them.
+    private async Task<ShimClient> StartWithOldOrdersAsync()
+    {
+        var node = await machine.StartAsync();
+        node.Shims.Confirm();
+        node.Lag = Grace;
+        return node;
+    }
+
+    private string PrintsBetweenGates() => $"{Gates.Begin("job")}; {Gates.Wait("print")}; echo alive; {Gates.Wait("job")}";
+
+    // The shim sends the output of a running command right after it has checked the fence.
+    private async Task SurvivesAsync(FollowedCommand command)
+    {
+        Gates.Open("print");
+        await command.UntilOutputAsync("alive\n");
+        Gates.Open("job");
+        Assert.Equal(Outcome.Succeeded, (await command.EndAsync()).Outcome);
+    }
+}

@@ -1,0 +1,63 @@
+using Dcron.Core.Nodes;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Policy;
+using Dcron.Runners.Shell.Shim;
+using Dcron.Testing.Processes;
+
+namespace Dcron.SystemTests.Adoption;
+
+/// <summary>A data folder with real <c>dcrond shim</c> processes. The test process plays the node's processes, one after the other.</summary>
+internal sealed class ShimMachine : IAsyncDisposable
+{
+    private readonly List<ShimClient> clients = [];
+
+    public ShimMachine()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
+        Gates = new Gates(Directory.CreateTempSubdirectory("dcron-shim-").FullName);
+        Options = new ShimOptions([], ShimClient.Node, default, Gates.PathOf("n1.shims"), Adopts: true);
+        Rules = new RunnerOptions { SecretsFolder = Directory.CreateDirectory(Gates.PathOf("secrets")).FullName, Cgroup = "off" };
+    }
+
+    public Gates Gates { get; }
+
+    public TestShims Shims { get; } = new();
+
+    /// <summary>For the next client, like the two below.</summary>
+    public string[] Program { get; set; } = ["dotnet", TestNode.Program, ShimProgram.Verb];
+
+    public ShimOptions Options { get; set; }
+
+    public RunnerOptions Rules { get; set; }
+
+    public string[] Sockets => Directory.GetFiles(Options.SocketFolder!);
+
+    public void WriteSecret(string name, string value) => File.WriteAllText(Path.Combine(Rules.SecretsFolder, name), value);
+
+    /// <summary>A process of the node that has not attached yet.</summary>
+    public ShimClient NewClient()
+    {
+        var options = Options with
+        {
+            Program = ["/usr/bin/env", $"{TestShims.Variable}={Shims.Value}", .. Program], Owner = new Incarnation(clients.Count + 1),
+        };
+        clients.Add(new ShimClient(options, NodeRules.Of(Rules, _ => null, _ => { })));
+        return clients[^1];
+    }
+
+    /// <summary>Also waits for its own shim, which could otherwise start after the test and create its folder again.</summary>
+    public async Task<ShimClient> StartAsync()
+    {
+        var client = NewClient();
+        await client.OpenAsync();
+        await client.Start(ShimClient.RunOf("probe", "true") with { Handover = null }).EndAsync();
+        return client;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var client in clients) _ = client.Shims.DetachAsync();
+        await Shims.DisposeAsync();
+        await Folders.DeleteAsync(Gates.Folder);
+    }
+}

@@ -1,0 +1,176 @@
+using Dcron.SystemTests.EndToEnd;
+using Dcron.SystemTests.Night;
+using Dcron.SystemTests.Ui;
+using Microsoft.Playwright;
+using MimeKit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Alerts;
+
+/// <summary>One bad night on three nodes, with the default grouping and rate limit, as the on-call engineer sees it.</summary>
+[Collection(ClustersCollection.Name)]
+public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
+{
+    private const string OnCall = "oncall@example.org";
+    private const int Exports = 300;
+
+    private readonly MailServer mail = new();
+    private ThreeNodes cluster = null!;
+    private TestNode worker = null!;
+
+    private string Repaired => Path.Combine(cluster.Directory, "repaired");
+
+    [Fact]
+    public async Task Each_problem_arrives_with_its_cause_no_view_is_green_and_the_mail_leads_to_the_repair()
+    {
+        var settings = $"{mail.Settings}\ndcron.alerts {{ email.to = [\"{OnCall}\"], node-grace = 10s }}";
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), settings);
+        var scheduler = await cluster.SchedulerAsync();
+        worker = cluster.Nodes.Last(node => node != scheduler);
+        await FillTheDiskAsync();
+        var flap = Path.Combine(cluster.Directory, "flap");
+        await PutAsync("flaky-sync", $"rm '{flap}' 2>/dev/null || {{ touch '{flap}'; echo 'ERROR: connection reset'; exit 1; }}", "@every 2s");
+        await ReadAsync("connection reset");
+        Assert.Contains("Cause: exit code 1: cp: ", (await ReadAsync("No space left on device")).TextBody);
+
+        await PutAsync("reindex", $"while [ -d '{cluster.Directory}' ]; do sleep 0.5; done", "@every 1h", new { runsAtMost = "5s" });
+        (await worker.Http.PostAsync("/api/jobs/reindex/run", null)).EnsureSuccessStatusCode();
+        await scheduler.KillAsync();
+        await ReadAsync("expected at most 5s");
+        await BreakTheDiamondAsync();
+        await ReadAsync("relation orders does not exist");
+        var broken = await ReadAsync("KeyError: 'CHF'");
+        await ReadAsync($"Node {scheduler.Name} is down");
+        await AssertTheFullDiskIsOneCauseAsync();
+
+        await using var browser = await UiBrowser.StartAsync();
+        await using var page = await browser.OpenAsync(worker.Http.BaseAddress!.ToString(), () => worker.Log);
+        await AssertNothingIsGreenAsync(page);
+        await AcknowledgeAndSilenceAsync(page);
+        await FindAnAlertAsync(page);
+        await RepairAsync(page, broken);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (cluster is not null) await cluster.DisposeAsync();
+        await mail.DisposeAsync();
+    }
+
+    private async Task FillTheDiskAsync()
+    {
+        foreach (var some in Enumerable.Range(0, Exports).Chunk(20))
+        {
+            await Task.WhenAll(some.Select(i =>
+            {
+                var file = File.CreateSymbolicLink(Path.Combine(cluster.Directory, $"export-{i}.csv"), "/dev/full");
+                return PutOnceAsync($"export-{i}", $"cp /etc/passwd '{file.FullName}'");
+            }));
+        }
+    }
+
+    private async Task BreakTheDiamondAsync()
+    {
+        await PutAsync("sales-extract", "true", "@manually");
+        foreach (var (branch, error) in new[] { ("orders", "ERROR: relation orders does not exist"), ("rates", "KeyError: 'CHF'") })
+            await PutAsync($"sales-{branch}", $"test -e '{Repaired}' || {{ echo \"{error}\"; exit 1; }}", null, after: ["sales-extract"]);
+        await PutAsync("sales-load", "true", null, after: ["sales-orders", "sales-rates"]);
+        await PutOnceAsync("sales-extract", "true");
+    }
+
+    private async Task AssertTheFullDiskIsOneCauseAsync()
+    {
+        var firing = await worker.GetAsync("/api/alerts/status");
+        Assert.InRange(firing.GetProperty("openCount").GetInt32(), Exports + 5, Exports + 6);
+        Assert.All(Enumerable.Range(0, Exports), i => Assert.Matches($@"export-{i}\b", Mailbox()));
+        Assert.All(mail.Taken, one => Assert.InRange(one.TextBody!.Split("Cause: exit code 1: cp: ").Length - 1, 0, 1));
+    }
+
+    private async Task AssertNothingIsGreenAsync(UiPage page)
+    {
+        Assert.Matches(@"30[45] of 306 failing", await worker.Http.GetStringAsync("/api/badge"));
+        Assert.Matches("""dcron_job_healthy\{[^}]*"reindex"\} 0""", await worker.Http.GetStringAsync("/metrics"));
+        Assert.Matches("status +(degraded|unhealthy)", (await CliRun.OfAsync(["status"], endpointVariable: worker.Http.BaseAddress!.ToString())).Out);
+        (string Address, string Name, string Says)[] views =
+        [
+            ("wall", "wall", "KeyError: 'CHF'"), ("", "overview", "Exceeded max duration"), ("night?when=1h", "report", "reindex is taking too long"),
+            ("jobs?q=reindex", "jobs", "Exceeded max duration"), ("alerts", "alerts", "No space left"), ("jobs/reindex", "job", "Running; failing"),
+        ];
+        foreach (var (address, name, says) in views)
+        {
+            await page.GoAsync(address);
+            await page.UntilSaysAsync(says);
+            await Expect(page.Page.Locator(".wall.ok, .page-head .badge.ok")).ToHaveCountAsync(0);
+            await page.AssertEveryLookAsync("incident-" + name);
+        }
+    }
+
+    private static async Task AcknowledgeAndSilenceAsync(UiPage page)
+    {
+        await page.Named(AriaRole.Button, "Acknowledge: reindex").ClickAsync();
+        await page.UntilSaysAsync("Acknowledged");
+        await page.Named(AriaRole.Button, "Silence: reindex").ClickAsync();
+        await Expect(page.Page.GetByLabel("Jobs", new PageGetByLabelOptions { Exact = true })).ToHaveValueAsync("reindex");
+        await page.AssertEveryLookAsync("incident-silence");
+        await page.Named(AriaRole.Button, "Create silence").ClickAsync();
+        await page.UntilSaysAsync("Silenced until");
+    }
+
+    private static async Task FindAnAlertAsync(UiPage page)
+    {
+        await page.GoAsync("alerts");
+        var firing = page.Named(AriaRole.Region, "Firing");
+        await Expect(firing.Locator(".told > li")).ToHaveCountAsync(20);
+        await firing.GetByRole(AriaRole.Button, new() { Name = "Show all 100" }).ClickAsync();
+        await Expect(firing.Locator(".told > li")).ToHaveCountAsync(100);
+
+        // It is among the oldest, which the full list does not reach.
+        await page.Page.GetByLabel("Filter by job, node, kind or cause").FillAsync("export-0");
+        await Expect(firing.Locator(".told > li")).ToHaveCountAsync(1);
+        await Expect(firing).ToContainTextAsync("export-0 failed");
+    }
+
+    private async Task RepairAsync(UiPage page, MimeMessage broken)
+    {
+        await File.WriteAllTextAsync(Repaired, "");
+        var tab = await page.Page.Context.NewPageAsync();
+        await tab.SetContentAsync(broken.HtmlBody!);
+        await tab.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, "incident-mail.png"), FullPage = true });
+        await page.GoAsync((await tab.Locator("a[href*='/executions/sales-rates']").First.GetAttributeAsync("href"))!);
+        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
+        await page.AssertEveryLookAsync("incident-diamond");
+
+        await page.Named(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.Named(AriaRole.Button, "Yes, run all 2").ClickAsync();
+
+        await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);
+        await Until.TrueAsync("the workflow is healthy", async () => (await worker.Http.GetStringAsync("/api/badge?label=team%3Dsales")).Contains("4 ok"));
+    }
+
+    /// <summary>The first mail with this text. NotificationSimulationSpec checks under fake time that it is sent within a minute.</summary>
+    private async Task<MimeMessage> ReadAsync(string cause)
+    {
+        MimeMessage? Find() => mail.Taken.FirstOrDefault(one => one.TextBody!.Contains(cause, StringComparison.Ordinal));
+        await Until.TrueAsync($"a mail says '{cause}'", () => Find() is not null, Mailbox);
+        return Find()!;
+    }
+
+    private string Mailbox() => string.Join('\n', mail.Taken.Select(one => one.TextBody));
+
+    private Task<string> PutOnceAsync(string name, string command) => DueSoon.PutAsync(async schedule =>
+    {
+        await PutAsync(name, command, schedule);
+        return await worker.GetAsync($"/api/jobs/{name}");
+    });
+
+    // All jobs run on one node that survives, so that the kill loses none of them.
+    private Task PutAsync(string name, string command, string? schedule, object? expect = null, string[]? after = null) => worker.PutJobAsync(name, new
+    {
+        schedule,
+        expect,
+        after = after is null ? null : new { jobs = after },
+        labels = new { team = name.Split('-')[0] },
+        target = new { tags = new { node = worker.Name } },
+        work = new { kind = "shell", command },
+    });
+}

@@ -1,0 +1,128 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Dcron.SystemTests.Lists;
+
+namespace Dcron.SystemTests.Alerts;
+
+/// <summary>Real jobs on a real node, and the alerts that its webhook receives.</summary>
+public sealed class JobAlertsSpec : IAsyncDisposable
+{
+    private readonly WebhookReceiver hook = new();
+    private readonly string marker = Path.GetTempFileName();
+    private readonly InnerNode node;
+
+    public JobAlertsSpec() => node = new InnerNode { Settings = [$"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0"] };
+
+    private string Hang => $"while [ -e {marker} ]; do sleep 0.2; done";
+
+    [Fact]
+    public async Task A_hung_job_a_stack_trace_and_an_inherited_deadline_each_arrive_with_their_cause()
+    {
+        const string Zone = "Asia/Tokyo";
+        const string Trace = "echo 'java.io.IOException: broken pipe'; seq -f '  at A.b(A.java:%g)' 50; exit 1";
+        await node.StartAsync();
+        await PutAsync("hung", new { schedule = "@every 1s", overlap = "skip", work = Shell(Hang) });
+        await PutAsync("trace", new { schedule = "@manually", work = Shell(Trace) });
+        (await node.Http.PostAsync("/api/jobs/trace/run", null)).EnsureSuccessStatusCode();
+
+        Assert.Equal("exit code 1: java.io.IOException: broken pipe", await CauseAsync("trace", "failed"));
+        Assert.StartsWith("3 or more runs in a row were skipped", await CauseAsync("hung", "skipped"));
+        Assert.Contains("2 of 2 failing", await node.Http.GetStringAsync("/api/badge"));
+
+        // A deadline is a whole minute.
+        var deadline = TimeZoneInfo.ConvertTimeBySystemTimeZoneId(TimeProvider.System.GetUtcNow().AddSeconds(80), Zone);
+        await PutAsync("head", new { schedule = "* * * * * *", timezone = Zone, overlap = "skip", work = Shell(Hang) });
+        await PutAsync("tail", new { after = new { jobs = "head".Split() }, expect = new { doneBy = $"{deadline:HH:mm}" }, work = Shell("true") });
+        Assert.Contains($"{deadline:HH:mm} {Zone}", await CauseAsync("tail", "overdue"));
+    }
+
+    [Fact]
+    public async Task An_automatic_pause_fires_until_the_resume_and_a_restored_job_fires_again()
+    {
+        await node.StartAsync();
+        await PutAsync("guarded", new { schedule = "@manually", pauseAfterFailures = 1, work = Shell($"test ! -e {marker}") });
+        await DcronAsync("run guarded");
+        Assert.StartsWith("failure guard: execution guarded.", await CauseAsync("guarded", "paused"));
+
+        File.Delete(marker);
+        await DcronAsync("run guarded --wait");
+        await UntilFiringAsync("paused");
+        Assert.Matches("status +degraded", await DcronAsync("status"));
+        Assert.Matches("firing +paused since .*: failure guard", await DcronAsync("job show guarded"));
+        await DcronAsync("job resume guarded");
+        await CauseAsync("guarded", "recovered");
+        Assert.Contains("guarded was resumed", Assert.Single(hook.Taken, body => body.Contains("recovered", StringComparison.Ordinal)));
+
+        await PutAsync("guarded", new { schedule = "@manually", work = Shell("false") });
+        await DcronAsync("run guarded");
+        await UntilFiringAsync("failed");
+        await DcronAsync("job delete guarded --yes");
+        await UntilFiringAsync("");
+        await DcronAsync("change undo --yes");
+        await UntilFiringAsync("failed");
+    }
+
+    [Fact]
+    public async Task A_channel_that_rejects_is_shown_as_failing_and_gets_the_alert_after_its_repair()
+    {
+        await node.StartAsync();
+        using var pager = new WebhookReceiver();
+        await DcronAsync($"channel set pager type=http group=off url={pager.Address} body=\"{{{{.Subject}}}}\"");
+        pager.Answers.Enqueue(401);
+        await PutAsync("broken", new { schedule = "@manually", work = Shell("false") });
+        await DcronAsync("run broken");
+
+        await Until.TrueAsync("the pager fails", async () => (await DcronAsync("status")).Contains("pager is failing", StringComparison.Ordinal));
+        foreach (var command in new[] { "channel list", "alert status" }) Assert.Contains("rejected with HTTP 401", await DcronAsync(command));
+
+        await DcronAsync("alert test pager --job broken");
+        await Until.TrueAsync("it is sent again", () => Task.FromResult(pager.Taken.Count == 2));
+        Assert.Equal([" \"dcron:test\"", " \"broken\""], pager.Taken);
+        Assert.Matches("pager +http +managed +ok", await DcronAsync("channel list"));
+    }
+
+    [Fact]
+    public async Task A_silence_says_which_of_its_filters_match_nothing()
+    {
+        await node.StartAsync();
+        await PutAsync("backup-db", new { schedule = "@manually", labels = new { team = "db" }, work = Shell("true") });
+
+        Assert.DoesNotContain("Nothing matches", await SilenceAsync("backup-* *-db --label team=db"));
+        Assert.DoesNotContain("Nothing matches", await SilenceAsync("--node *"));
+        Assert.Matches("(?s)matches job 'backup'.*matches label 'team=web'", await SilenceAsync("backup --label team=web"));
+        Assert.Contains("matches node 'nowhere'", await SilenceAsync("--node nowhere"));
+        Assert.Contains("--for", (await CliRun.OfAsync(["silence", "create", "a", "--for", "soon"], "", $"{node.Http.BaseAddress}")).Error);
+
+        Task<string> SilenceAsync(string filters) => DcronAsync($"silence create {filters} --for 1h");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        File.Delete(marker);
+        await node.DisposeAsync();
+        hook.Dispose();
+    }
+
+    private static object Shell(string command) => new { kind = "shell", command };
+
+    private async Task PutAsync(string name, object job) => (await node.Http.PutAsJsonAsync($"/api/jobs/{name}", job)).EnsureSuccessStatusCode();
+
+    private async Task<string> DcronAsync(string line)
+    {
+        var run = await CliRun.OfAsync(line.Split(' '), "", $"{node.Http.BaseAddress}", change: terminal => terminal with { Clock = TimeProvider.System });
+        Assert.True(run.ExitCode == 0, $"{line}: {run.Out}{run.Error}");
+        return run.Out + run.Error;
+    }
+
+    private Task UntilFiringAsync(string kinds) => Until.TrueAsync($"'{kinds}' fires", async () =>
+        string.Join(' ', JsonNode.Parse(await node.Http.GetStringAsync("/api/alerts/status"))!["open"]!.AsArray().Select(alert => alert!["kind"])) == kinds);
+
+    private async Task<string> CauseAsync(string job, string kind)
+    {
+        await Until.TrueAsync($"{job} is {kind}", () => Task.FromResult(Find() is not null), () => string.Join('\n', hook.Taken));
+        return $"{Find()!["cause"]}";
+
+        JsonNode? Find() => hook.Taken.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray())
+            .FirstOrDefault(alert => $"{alert!["job"]}" == job && $"{alert["kind"]}" == kind);
+    }
+}

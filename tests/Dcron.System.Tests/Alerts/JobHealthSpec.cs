@@ -1,0 +1,133 @@
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+
+namespace Dcron.SystemTests.Alerts;
+
+/// <summary>Every view reads the same state of a job, on a real node. It is a process, because meters are shared within one.</summary>
+public sealed class JobHealthSpec : IAsyncDisposable
+{
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-health-").FullName;
+    private readonly WebhookReceiver hook = new();
+    private readonly TestNode node;
+
+    public JobHealthSpec()
+    {
+        var ports = FreePorts.Next(2);
+        string[] settings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.audit.mode=on"];
+        node = TestNode.Start("n1", ports[0], ports[1], Path.Combine(folder, "n1"), settings, TestNode.Conf("single.conf"));
+    }
+
+    [Fact]
+    public async Task Without_a_channel_a_broken_SLA_shows_in_the_badge_the_report_the_status_and_the_metrics()
+    {
+        await node.UntilReadyAsync();
+        await PutAsync("hasty", "true", expect: new { runsAtLeast = "1h" });
+        await PutAsync("fine", "sleep 0.2");
+        await RunAsync("hasty", "fine");
+
+        await UntilAsync("/metrics", Gauge("dcron_job_last_duration_seconds", "fine", @"[\d.]+"));
+        Assert.Matches(Gauge("dkron_job_executions_failed_total", "fine", "0"), await node.Http.GetStringAsync("/metrics"));
+        await AssertFailingAsync();
+
+        await node.KillAsync();
+        node.Restart();
+        await node.UntilReadyAsync();
+        await AssertFailingAsync();
+
+        await PutAsync("hasty", "sleep 1.1", expect: new { runsAtLeast = "1s" });
+        await RunAsync("hasty");
+        await UntilAsync("/api/badge", "2 ok");
+        await UntilAsync("/metrics", Gauge("dcron_job_healthy", "hasty", "1"));
+        Assert.Contains("Resolved: `hasty` finished too quickly", await node.Http.GetStringAsync("/api/night?when=1h&format=text"));
+
+        await DcronAsync("job pause fine");
+        (await node.Http.DeleteAsync("/api/jobs/hasty")).EnsureSuccessStatusCode();
+        await Until.TrueAsync("no health is exported", async () => !(await node.Http.GetStringAsync("/metrics")).Contains("dcron_job_healthy{"));
+
+        async Task AssertFailingAsync()
+        {
+            await UntilAsync("/api/badge", "1 of 2 failing");
+            await UntilAsync("/metrics", Gauge("dcron_job_healthy", "hasty", "0"));
+            var metrics = await node.Http.GetStringAsync("/metrics");
+            Assert.Matches(Gauge("dcron_job_healthy", "fine", "1"), metrics);
+            Assert.Matches(Gauge("dcron_job_last_success_timestamp_seconds", "fine", @"\d{10}"), metrics);
+            var report = await node.GetAsync("/api/night?when=1h");
+            Assert.Equal((false, "too-short"), (report.GetProperty("quiet").GetBoolean(), $"{report.GetProperty("alerts")[0].GetProperty("kind")}"));
+            Assert.Matches("degraded(?s:.*)1 firing", await DcronAsync("status"));
+        }
+    }
+
+    [Fact]
+    public async Task A_silence_and_an_acknowledgement_survive_a_crash_and_are_audited()
+    {
+        await node.UntilReadyAsync();
+        await DcronAsync($"channel set hook type=webhook url={hook.Address}");
+        await DcronAsync($"silence create backup-* --until {TimeProvider.System.GetUtcNow().AddHours(2):yyyy-MM-ddTHH:mm:ssZ} --reason disk");
+        await PutAsync("backup-db", "exit 3");
+        await PutAsync("payroll", "exit 4");
+        await RunAsync("backup-db");
+        await UntilAsync("/api/alerts/status", "backup-db.*silencedUntil");
+        await RunAsync("payroll");
+        await ReceivedAsync("payroll failed");
+        await DcronAsync("alert ack payroll --reason restoring");
+
+        await node.KillAsync();
+        node.Restart();
+        await node.UntilReadyAsync();
+
+        Assert.Contains("restoring", await DcronAsync("alert status -o json"));
+        Assert.DoesNotContain(hook.Taken, body => body.Contains("backup-db"));
+        await DcronAsync($"silence delete {(await DcronAsync("silence list -o name")).Trim()}");
+        await ReceivedAsync("backup-db failed");
+        await UntilAsync("/api/audit", "silence.delete.*alert.acknowledge.*silence.create");
+    }
+
+    [Fact]
+    public async Task A_channel_that_refuses_for_good_raises_a_counter_that_began_at_zero()
+    {
+        const string Failed = """dcron_alerts_tries_total\{[^}]*channel="hook",result="failed"\} """;
+        await node.UntilReadyAsync();
+        await DcronAsync($"channel set hook type=webhook url={hook.Address}");
+        await UntilAsync("/metrics", Failed + "0");
+        hook.Answers.Enqueue(404);
+        await PutAsync("payroll", "exit 4");
+
+        await RunAsync("payroll");
+
+        await UntilAsync("/metrics", Failed + "1");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        hook.Dispose();
+        await Folders.DeleteAsync(folder);
+    }
+
+    private static string Gauge(string name, string job, string value) => $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
+
+    private Task PutAsync(string name, string command, object? expect = null) =>
+        node.PutJobAsync(name, new { schedule = "@manually", expect, work = new { kind = "shell", command } });
+
+    private async Task RunAsync(params string[] jobs)
+    {
+        foreach (var job in jobs) (await node.Http.PostAsJsonAsync($"/api/jobs/{job}/run", new { })).EnsureSuccessStatusCode();
+    }
+
+    private async Task<string> DcronAsync(string line)
+    {
+        var run = await CliRun.OfAsync(line.Split(' '), endpointVariable: node.Http.BaseAddress!.ToString());
+        Assert.True(run.ExitCode == 0, run.Out + run.Error);
+        return run.Out;
+    }
+
+    private Task UntilAsync(string path, string pattern)
+    {
+        var (said, wanted) = ("", new Regex(pattern, RegexOptions.Singleline, Until.Patience));
+        async Task<bool> MatchesAsync() => wanted.IsMatch(said = await node.Http.GetStringAsync(path));
+        return Until.TrueAsync($"{path} matches {pattern}", MatchesAsync, () => said);
+    }
+
+    private Task ReceivedAsync(string text) =>
+        Until.TrueAsync($"the receiver has '{text}'", () => hook.Taken.Any(body => body.Contains(text)), () => string.Join('\n', hook.Taken));
+}

@@ -1,0 +1,116 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.SystemTests.EndToEnd;
+using Dcron.SystemTests.Lists;
+using Npgsql;
+
+namespace Dcron.SystemTests.Alerts;
+
+/// <summary>Three nodes with one webhook, through an outage, a takeover and a restart. The other settings only shorten what is waited for.</summary>
+public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
+{
+    private readonly WebhookReceiver hook = new();
+    private readonly WebhookReceiver heart = new();
+    private readonly List<InnerNode> nodes = [];
+
+    private IEnumerable<JsonNode> Alerts => hook.Taken.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray()).OfType<JsonNode>();
+
+    private IEnumerable<string> Titles => Alerts.Select(alert => $"{alert["title"]}");
+
+    private HttpClient Http => nodes[2].Http;
+
+    [Fact]
+    public async Task Each_trouble_and_its_end_is_told_once()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        for (var i = 1; i <= 3; i++) await StartAsync($"n{i}", database);
+
+        hook.Answers.Enqueue(503);
+        await RunAsync("echo no such table; exit 3");
+        await DeliveredAsync("payroll failed");
+        Assert.Equal("no such table", $"{Alerts.First(alert => $"{alert["job"]}" == "payroll")["output"]}");
+        Assert.Matches("dcron_alerts_tries_total{[^}]*result=\"retry\"", await Http.GetStringAsync("/metrics"));
+
+        await OutageAsync(new NpgsqlConnectionStringBuilder(database).Database!);
+
+        await nodes[0].StopAsync();
+        await DeliveredAsync("Node n1 is down");
+        await RunAsync("exit 3");
+
+        // The recovery is still owed when the whole cluster ends.
+        for (var i = 0; i < 1000; i++) hook.Answers.Enqueue(503);
+        await RunAsync("true");
+        await nodes[1].StopAsync();
+        await nodes[2].RestartAsync();
+        hook.Answers.Clear();
+        await DeliveredAsync("payroll recovered");
+
+        Assert.Equal(["payroll failed", "payroll recovered"], Titles.Where(title => title.StartsWith("payroll", StringComparison.Ordinal)));
+        Assert.Single(Titles, "Node n1 is down");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
+        hook.Dispose();
+        heart.Dispose();
+    }
+
+    private async Task OutageAsync(string database)
+    {
+        await using var server = NpgsqlDataSource.Create((await postgres.ServerAsync()).ConnectionString());
+        await SqlAsync($"ALTER DATABASE {database} ALLOW_CONNECTIONS false");
+        await SqlAsync($"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{database}'");
+        await UntilAsync("the store is missed", () => Task.FromResult(Titles.Contains("The store is unhealthy")));
+        heart.Taken.Clear();
+        nodes[0].StrikeScheduler();
+        await UntilAsync("the scheduler is missed", () => Task.FromResult(Titles.Contains("No scheduler is responding")));
+        Assert.Empty(heart.Taken);
+
+        await SqlAsync($"ALTER DATABASE {database} ALLOW_CONNECTIONS true");
+        foreach (var title in new[] { "The store recovered", "The scheduler recovered", "The store is unhealthy", "No scheduler is responding" })
+        {
+            await DeliveredAsync(title);
+            Assert.Single(Titles, title);
+        }
+
+        await UntilAsync("the heart beats again", () => Task.FromResult(!heart.Taken.IsEmpty));
+
+        async Task SqlAsync(string text)
+        {
+            await using var command = server.CreateCommand(text);
+            await command.ExecuteNonQueryAsync();
+        }
+    }
+
+    private Task StartAsync(string name, string database)
+    {
+        nodes.Add(new InnerNode
+        {
+            Conf = "postgresql.conf",
+            Settings =
+            [
+                $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", "dcron.scheduler.partitions=2",
+                "dcron.scheduler.no-node-grace=1m", $"dcron.alerts.webhook.url={hook.Address}", $"dcron.alerts.heartbeat.url={heart.Address}",
+                "dcron.alerts.heartbeat.every=2s", "dcron.alerts.group-wait=0", "dcron.alerts.outage-grace=4s", "dcron.alerts.node-grace=2s",
+                "dcron.alerts.per-hour=3600",
+            ],
+        });
+        return nodes[^1].StartAsync();
+    }
+
+    private async Task RunAsync(string command)
+    {
+        (await Http.PutAsJsonAsync("/api/jobs/payroll", new { schedule = "@manually", work = new { kind = "shell", command } })).EnsureSuccessStatusCode();
+        (await Http.PostAsync("/api/jobs/payroll/run", null)).EnsureSuccessStatusCode();
+        await UntilAsync("it has ended", async () => (await Http.GetFromJsonAsync<JsonNode>("/api/jobs/payroll"))!["open"]!.AsArray().Count == 0);
+    }
+
+    private Task DeliveredAsync(string title) => UntilAsync($"'{title}' is shown as delivered", async () =>
+        (await Http.GetFromJsonAsync<JsonNode>("/api/alerts"))!["items"]!.AsArray()
+            .Any(alert => $"{alert!["title"]}" == title && alert["deliveries"]!.AsArray().Any(one => $"{one!["state"]}" == "delivered")));
+
+    private Task UntilAsync(string phase, Func<Task<bool>> condition) =>
+        Until.TrueAsync(phase, condition, () => string.Join('\n', hook.Taken));
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using Dcron.Actors.Access;
+using Dcron.Actors.Client;
+using Dcron.Application.Access;
+using Dcron.Application.Changes;
+using Dcron.Application.Errors;
+using Dcron.Core.Changes;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.SystemTests.Access;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Dcron.SystemTests.Application;
+
+/// <summary>One request of one interface. It gives the whole answer as text.</summary>
+/// <param name="Door">As the audit names the interface.</param>
+internal sealed record InterfaceCall(string Door, Func<AskingCluster, string, JobId, Task<string>> SendAsync);
+
+/// <summary>The four interfaces. In requests, <c>JOB</c> stands for the job's name, and single quotes in bodies for double quotes.</summary>
+internal static class Interfaces
+{
+    public static InterfaceCall Native(string request, string? body = null) => Http("api", request, body?.Replace('\'', '"'));
+
+    public static InterfaceCall Dkron(string request, string? body = null) => Http("dkron", request, body?.Replace('\'', '"'));
+
+    public static InterfaceCall Pbm(string line) => Http("ops", "POST /api/ops", JsonSerializer.Serialize(new { line }));
+
+    /// <summary>Calls what a page calls, in a scope like that of a circuit. The page may have shown the job before it left the caller's labels.</summary>
+    public static InterfaceCall InPage<TService>(Func<TService, JobView, Task<string>> act)
+        where TService : notnull => new("ui", async (cluster, token, job) =>
+    {
+        await using var circuit = cluster.Services.CreateAsyncScope();
+        var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();
+        circuit.ServiceProvider.GetRequiredService<CallerContext>().Enter(cluster.Services.GetRequiredService<TokenCopy>().Book.Find(id)!.Caller, "", "ui");
+        var shown = await cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key).FindJobAsync(job, CancellationToken.None);
+        try
+        {
+            return await act(circuit.ServiceProvider.GetRequiredService<TService>(), shown!);
+        }
+        catch (RefusalException refusal)
+        {
+            return refusal.Message;
+        }
+    });
+
+    public static InterfaceCall PageChange(Func<JobView, Proposal> propose) =>
+        InPage<ChangeService>((changes, job) => RefusalsAsync(changes.Make(propose(job), "").Run));
+
+    public static InterfaceCall PageForecast(Func<JobView, Proposal> propose) =>
+        InPage<ChangeService>(async (changes, job) => string.Join(' ', (await changes.ForeseeAsync(propose(job), CancellationToken.None)).Proposal.LeftOut));
+
+    public static async Task<string> RefusalsAsync(ChangeRun run)
+    {
+        await run.Ended;
+        return string.Join(' ', run.Refused);
+    }
+
+    private static InterfaceCall Http(string door, string request, string? body) => new(door, async (cluster, token, job) =>
+    {
+        var answer = await cluster.SendAsync(token, Fill(request, job), body is null ? null : Fill(body, job));
+        return $"{answer.Status} {answer.Text}";
+    });
+
+    private static string Fill(string text, JobId job) => text.Replace("JOB", job.Value, StringComparison.Ordinal);
+}

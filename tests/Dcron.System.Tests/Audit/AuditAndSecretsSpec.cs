@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using Dcron.SystemTests.EndToEnd;
+
+namespace Dcron.SystemTests.Audit;
+
+/// <summary>What a real node writes down, and what it never does.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<AuditedNode>
+{
+    private TestNode Process => node.One.Process;
+
+    [Fact]
+    public async Task A_secret_reaches_its_job_and_is_found_nowhere_else()
+    {
+        var got = Path.Combine(node.One.Directory, "got");
+        string[] arguments = ["sh", "-c", $"echo $DB $0 $(cat) | tee {got}; printf $DB | base64; env; exit 3", "${secret:api-key}"];
+        await Process.PutJobAsync("dump", new
+        {
+            schedule = "@manually", labels = new { team = "db" }, retry = new { attempts = 2, delay = "1s" },
+            work = new { kind = "shell", arguments, environment = new Dictionary<string, string> { ["DB"] = "${secret:db}" }, stdin = "${secret:db}" },
+            copyOutput = new object[] { new { to = "log" }, new { to = "file", folder = Path.Combine(node.Data, "copies") } },
+        });
+        var id = await node.DcronAsync(node.Admin, "job", "run", "dump");
+        await node.One.EndOfAsync(id);
+        await node.One.UntilAsync("history and log have the output", () => Stored("history.db*").Contains("*** ***") && Process.Log.Contains("*** ***"));
+
+        var places = new Dictionary<string, string> { ["data folder"] = Stored("*"), ["log"] = Process.Log };
+        string[] paths =
+        [
+            "/api/jobs", "/api/jobs/dump", "/api/jobs/dump/why", "/api/jobs:export?full=true", "/api/executions", $"/api/executions/{id}", "/api/nodes/only",
+            $"/api/executions/{id}/output", "/api/audit:export", "/v1/jobs", "/v1/jobs/dump/executions", "/metrics",
+        ];
+        foreach (var path in paths) places[path] = await Process.Http.GetStringAsync(path, TestContext.Current.CancellationToken);
+
+        Assert.Equal($"{AuditedNode.FromFile} {AuditedNode.FromVariable} {AuditedNode.FromFile}\n", File.ReadAllText(got));
+        string[] secrets = [AuditedNode.FromFile, AuditedNode.FromVariable, Convert.ToBase64String(Encoding.UTF8.GetBytes(AuditedNode.FromFile)), node.Admin];
+        Assert.Empty(from place in places from secret in secrets.Append("DCRON_SECRET_") where place.Value.Contains(secret) select (place.Key, secret));
+        // The search would have found it.
+        Assert.All([Stored("journal.db*"), Stored("audit.db*"), places["/api/jobs:export?full=true"]], text => Assert.Contains("${secret:api-key}", text));
+        Assert.All([Stored("*.log"), places[$"/api/executions/{id}/output"]], text => Assert.Contains("*** *** ***\n***\n", text));
+        Assert.All([places["/api/jobs"], places["/api/jobs/dump"]], text => Assert.Contains("can read ${secret:api-key} with ps", text));
+    }
+
+    [Fact]
+    public async Task What_the_node_forbids_does_not_run_for_an_administrator_and_is_not_tried_again()
+    {
+        await Process.PutJobAsync("forbidden", new { schedule = "@manually", retry = new { attempts = 3 }, work = new { kind = "noop" } });
+
+        var ended = await node.One.EndOfAsync(await node.DcronAsync(node.Admin, "job", "run", "forbidden"));
+
+        Assert.Equal(
+            "Failed not allowed on node only: dcron.executor.allow.kinds does not allow work of kind 'noop'",
+            Of(Assert.Single(ended.GetProperty("attempts").EnumerateArray()), "outcome", "reason"));
+    }
+
+    [Fact]
+    public async Task The_audit_tells_who_did_what_by_which_door_and_shows_each_what_is_theirs()
+    {
+        await Process.PutJobAsync("site", Site("other", "typed-in-0"));
+        await Process.PutJobAsync("site", Site("web", "typed-in-0"));
+        var web = await node.DcronAsync(node.Admin, "token", "create", "web", "--role", "editor", "--label", "team=web");
+        foreach (var value in (string[])["typed-in-1", "typed-in-2", "typed-in-2"]) await node.SendAsync(web, "PUT", "/api/jobs/site", Site("web", value));
+        await node.DcronAsync(web, "job", "pause", "site", "--reason", "=1+1, \"really\"");
+        Assert.Equal(403, await node.SendAsync(web, "PUT", "/api/jobs/site", Site("db", "")));
+        Assert.Equal(403, await node.SendAsync(web, "GET", "/api/audit"));
+        Assert.Equal(401, await node.SendAsync("nonsense", "GET", "/api/queue"));
+        var own = await node.DcronAsync(web, "audit", "--job", "site");
+        Assert.Equal(200, await node.SendAsync(web, "POST", "/v1/jobs/site/toggle"));
+
+        var all = await node.AuditAsync("--who", "web");
+        Assert.Equal(
+            [
+                "api job.put job/site Done", "api job.put job/site Done", "api job.pause job/site Done", "api job.put job/site Denied",
+                "api request GET /api/audit Denied",
+            ],
+            all[..5].Select(entry => Of(entry, "door", "action", "thing", "outcome")));
+        // Dkron's toggle takes several steps.
+        Assert.Contains("dkron job.resume Done", all[5..].Select(entry => Of(entry, "door", "action", "outcome")));
+        Assert.Equal("token 127.0.0.1 only changes work.stdin", Of(all[1], "kind", "address", "node", "detail"));
+        Assert.Equal(Of(all[0], "revisionAfter", "after"), Of(all[1], "revisionBefore", "before"));
+        Assert.DoesNotContain("typed-in", Stored("audit.db*"));
+        Assert.Contains($"({Of(all[0], "token")}): editor", Of(Assert.Single(await node.AuditAsync("--action", "token")), "detail"));
+        Assert.Equal("anonymous Denied", Of(Assert.Single(await node.AuditAsync("--thing", "GET /api/queue")), "kind", "outcome"));
+        Assert.Equal(3, own.Split('\n').Count(line => line.Contains("job/site")));
+        Assert.DoesNotContain("127.0.0.1", own);
+        Assert.Contains(",\"'=1+1, \"\"really\"\"\",", await node.DcronAsync(node.Admin, "audit", "--job", "site", "--export", "csv"));
+
+        var first = await Process.GetAsync($"/api/audit?who=web&limit={all.Count - 1}");
+        var rest = await Process.GetAsync("/api/audit?who=web&cursor=" + Of(first, "next"));
+        Assert.Equal(Of(all[0], "id"), Of(Assert.Single(rest.GetProperty("items").EnumerateArray()), "id"));
+    }
+
+    [Fact]
+    public async Task The_audit_has_calendars_pauses_and_nodes()
+    {
+        await node.SendAsync(node.Admin, "PUT", "/api/calendars/off", new { dates = (string[])["2030-01-01"] });
+        await node.SendAsync(node.Admin, "DELETE", "/api/calendars/off");
+        await node.SendAsync(node.Admin, "POST", "/api/cluster/pause", new { reason = "a move" });
+        await node.SendAsync(node.Admin, "POST", "/api/cluster/resume");
+        await node.SendAsync(node.Admin, "POST", "/api/nodes/only/undrain");
+
+        var last = (await node.AuditAsync())[^5..];
+        Assert.Equal(
+            ["calendar.put Done ", "calendar.delete Done ", "pause.set Done a move", "pause.lift Done ", "node.undrain Unchanged "],
+            last.Select(entry => Of(entry, "action", "outcome", "detail")));
+        Assert.Contains("2030-01-01", Of(last[1], "before"));
+    }
+
+    private static object Site(string team, string stdin) =>
+        new { schedule = "@manually", labels = new { team }, work = new { kind = "shell", command = "true", stdin } };
+
+    private static string Of(JsonElement entry, params string[] members) => string.Join(' ', members.Select(entry.GetProperty));
+
+    // By cat: the node holds some of these files locked against other programs of .NET.
+    private string Stored(string pattern)
+    {
+        var files = Directory.GetFiles(node.Data, pattern, SearchOption.AllDirectories).Except([Path.Combine(node.Data, "secrets", "db")]);
+        var start = new ProcessStartInfo("cat", ["/dev/null", .. files]) { RedirectStandardOutput = true, UseShellExecute = false };
+        using var cat = System.Diagnostics.Process.Start(start)!;
+        return cat.StandardOutput.ReadToEnd();
+    }
+}

@@ -1,0 +1,54 @@
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Dcron.Application.Access;
+using Dcron.SystemTests.EndToEnd;
+
+namespace Dcron.SystemTests.Audit;
+
+/// <summary>One real node that asks who is calling, logs all it can, and has rules and two secrets.</summary>
+public sealed class AuditedNode : IAsyncLifetime
+{
+    public const string FromFile = "pelican-4711-Quartz", FromVariable = "walrus-0815-Topaz";
+
+    public OneNode One { get; } = new(
+        "dcron.auth.mode=required", "dcron.log.level=debug", "dcron.executor.allow.kinds=shell,http", "dcron.executor.secrets.db=[team=db]");
+
+    public string Data => Path.Combine(One.Directory, "data");
+
+    public string Admin { get; private set; } = "";
+
+    public async ValueTask InitializeAsync()
+    {
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Path.Combine(Data, "secrets")).FullName, "db"), FromFile + "\n");
+        One.Environment["DCRON_SECRET_API_KEY"] = FromVariable;
+        Admin = AdminTokenFile.Write(Data, fingerprint: null);
+        await One.InitializeAsync();
+        One.Process.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Admin);
+    }
+
+    public async Task<int> SendAsync(string token, string method, string path, object? body = null)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Parse(method), path) { Content = body is null ? null : JsonContent.Create(body) };
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        using var answer = await One.Process.Http.SendAsync(request);
+        return (int)answer.StatusCode;
+    }
+
+    /// <summary>What <c>dcron</c> prints, which has to succeed.</summary>
+    public async Task<string> DcronAsync(string token, params string[] arguments)
+    {
+        var run = await CliRun.OfAsync(arguments, "", One.Process.Http.BaseAddress!.ToString(), CliRun.With(("DCRON_TOKEN", token)));
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run.Out.Trim();
+    }
+
+    /// <summary>The oldest first.</summary>
+    public async Task<List<JsonElement>> AuditAsync(params string[] filters) =>
+    [
+        .. (await DcronAsync(Admin, ["audit", "--export", "jsonl", .. filters]))
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line)).Reverse(),
+    ];
+
+    public ValueTask DisposeAsync() => One.DisposeAsync();
+}

@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using Dcron.SystemTests.Ui;
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Changes;
+
+/// <summary>
+/// Times bulk changes of 20,000 jobs on three nodes. Explicit, because it is slow and leaves its jobs in the cluster. After a Release build, run
+/// <c>tests/Dcron.Node.Tests/bin/Release/net10.0/Dcron.Node.Tests -class '*ManyJobsMeasure' -explicit only -showLiveOutput</c>.
+/// </summary>
+[Collection(UiCollection.Name)]
+public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
+{
+    private const int Count = 20_000;
+
+    [Fact(Explicit = true)]
+    public async Task Lists_edits_deletes_and_undoes_twenty_thousand_jobs()
+    {
+        var (node, hour) = (ui.Cluster.Nodes[0], (TimeProvider.System.GetUtcNow().Hour + 6) % 24);
+        var jobs = Enumerable.Range(0, Count)
+            .Select(i => new { name = $"mass-{i:00000}", schedule = $"0 {hour} * * *", work = new { kind = "noop" }, labels = new { team = $"t{i % 50}" } });
+        foreach (var some in jobs.Chunk(500)) (await node.Http.PostAsJsonAsync("/api/jobs:apply", some)).EnsureSuccessStatusCode();
+        await using var page = await ui.OpenAsync("jobs");
+
+        for (var i = 0; i < 5; i++)
+        {
+            await TimeAsync("the list, until its rows are there", () => page.Page.GotoAsync("jobs", new() { WaitUntil = WaitUntilState.Commit }), "mass-00000");
+            await TimeAsync("from then until it answers to clicks", page.UntilLiveAsync, "mass-00000");
+            await TimeAsync("a search", () => page.Page.GetByLabel("Search by name").FillAsync("mass-1777"), "mass-17779");
+            await TimeAsync("an empty page, until it answers to clicks", () => page.GoAsync("not-found"), "There is no page at this URL");
+            await TimeAsync("the list, from another page", () => page.Page.EvaluateAsync("Blazor.navigateTo('jobs')"), "mass-00000");
+        }
+
+        await TimeAsync("the plan of a spread", () => page.Page.EvaluateAsync("Blazor.navigateTo('spread')"), "Spread this hour");
+        foreach (var (order, found, after) in new[] { ("Edit", "label=new%3D1", Count), ("Delete", "q=mass-", 0) })
+        {
+            await page.GoAsync("jobs?q=mass-");
+            await ClickAsync("Select all matches");
+            await ClickAsync(order);
+            if (order == "Edit")
+            {
+                await page.Named(AriaRole.Combobox, "Labels").FillAsync("new=1");
+                await TimeAsync("the forecast", () => page.Named(AriaRole.Combobox, "Minute").FillAsync("7"), "20,000 runs of 20,000 jobs move");
+            }
+
+            await TimeAsync(order, () => ClickAsync($"{order} 20,000 jobs"), "20,000 jobs done", pace: 250);
+            Assert.Equal(after, await TotalAsync(found));
+            await TimeAsync("its undo", () => ClickAsync("Undo"), "20,000 jobs reverted", pace: 250);
+            Assert.Equal(Count - after, await TotalAsync(found));
+        }
+
+        Task ClickAsync(string button) => page.Named(AriaRole.Button, button).ClickAsync();
+
+        async Task<int> TotalAsync(string query) => (await node.GetAsync("/api/jobs?limit=1&" + query)).GetProperty("total").GetInt32();
+
+        async Task TimeAsync(string what, Func<Task> act, string shows, int pace = 20)
+        {
+            var watch = Stopwatch.StartNew();
+            await act();
+            var patience = new PageWaitForFunctionOptions { PollingInterval = pace, Timeout = 300_000 };
+            await page.Page.WaitForFunctionAsync("text => document.body?.textContent.includes(text)", shows, patience);
+            output.WriteLine($"{watch.Elapsed.TotalSeconds,7:0.00} s  {what}");
+        }
+    }
+}

@@ -1,0 +1,192 @@
+using System.IO.Compression;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.SystemTests.EndToEnd;
+using Dcron.SystemTests.Lists;
+using Npgsql;
+
+namespace Dcron.SystemTests.Channels;
+
+/// <summary>Managed channels on real nodes. Every credential contains "hush".</summary>
+public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposable
+{
+    private static readonly string[] Quick = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.scheduler.partitions=2", "dcron.audit.mode=on"];
+
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-managed-").FullName;
+    private readonly WebhookReceiver hook = new();
+    private readonly List<IAsyncDisposable> started = [];
+
+    [Fact]
+    public async Task A_channel_survives_a_crash_and_a_restore_and_its_credentials_are_nowhere_in_clear()
+    {
+        await using var mail = new MailServer();
+        var (first, second) = (Start("first", mail), Start("second", mail));
+        await first.UntilReadyAsync();
+        Assert.Contains("there is no notification channel", await DcronAsync(first.Http, "doctor"));
+        await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush-url secret=hush-secret headers=X-From:hush-header");
+        await DcronAsync(first.Http, $"channel set mail type=email to=ops@example.org smtp.host=127.0.0.1 smtp.port={mail.Port} smtp.from=own@example.org "
+            + $"smtp.user=dcron smtp.password={MailServer.Password}");
+
+        await first.KillAsync();
+        first.Restart();
+        await first.UntilReadyAsync();
+        await FailAsync(first.Http, "payroll");
+
+        await ReceivedAsync("payroll failed");
+        Assert.StartsWith("hush-header ", hook.Taken.First());
+        Assert.Equal("own@example.org", $"{(await mail.ReadAsync("ops@example.org", "payroll failed")).From}");
+        var backup = Path.Combine(folder, "backup.json");
+        Assert.Contains("2 channels", await DcronAsync(first.Http, $"backup create {backup}"));
+        var audit = await first.Http.GetStringAsync("/api/audit");
+        Assert.Contains("type = webhook; url entered; headers entered; secret entered", audit);
+        Assert.DoesNotContain("hush", audit + await first.Http.GetStringAsync("/api/channels") + await first.Http.GetStringAsync("/api/alerts"));
+        await first.KillAsync();
+        AssertNothingInClear(Path.Combine(folder, "first"), backup, first.Log);
+
+        await second.UntilReadyAsync();
+        Assert.Contains("lacks the key of their credentials: hook, mail.", await DcronAsync(second.Http, $"backup restore {backup}"));
+        Assert.Matches("channels +warning +hook cannot send: the key of its credentials", await DcronAsync(second.Http, "doctor"));
+        await FailAsync(second.Http, "invoices");
+        await Until.TrueAsync("the delivery is listed", async () => (await DcronAsync(second.Http, "alert deliveries")).Contains("the channel is broken"));
+        var key = Assert.Single(Directory.GetFiles(Path.Combine(folder, "first", "channel-keys")));
+        File.Copy(key, Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "second", "channel-keys")).FullName, "old.key"));
+        await ReceivedAsync("invoices failed");
+    }
+
+    [Fact]
+    public async Task Nodes_that_join_later_send_through_it_after_a_failover_and_without_store_or_scheduler()
+    {
+        var (database, seed) = (await postgres.CreateDatabaseAsync(), FreePorts.Next());
+        var first = await JoinAsync("n1", database);
+        await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush");
+        var second = await JoinAsync("n2", database, $"akka.remote.dot-netty.tcp.port={seed}");
+        var api = await JoinAsync("n3", database, "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{seed}\"]");
+        // The answer waits for all nodes, and the credential is kept by a node that did not encrypt it.
+        Assert.Equal("updated hook\n", await DcronAsync(api.Http, "channel set hook kinds=failed kinds=store-trouble kinds=no-scheduler"));
+        for (var i = 0; i < 1000; i++) hook.Answers.Enqueue(503);
+        await FailAsync(api.Http, "payroll");
+        await Until.TrueAsync("the delivery is retried", async () => (await DcronAsync(api.Http, "channel show hook")).Contains("sending: HTTP 503"));
+
+        await first.StopAsync();
+        hook.Answers.Clear();
+        await ReceivedAsync("payroll failed");
+
+        await using var server = NpgsqlDataSource.Create((await postgres.ServerAsync()).ConnectionString());
+        var name = new NpgsqlConnectionStringBuilder(database).Database;
+        await SqlAsync($"ALTER DATABASE {name} ALLOW_CONNECTIONS false");
+        await SqlAsync($"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}'");
+        await ReceivedAsync("The store is unhealthy");
+        await SqlAsync($"ALTER DATABASE {name} ALLOW_CONNECTIONS true");
+        await ReceivedAsync("The store recovered");
+
+        await second.StopAsync();
+        await ReceivedAsync("node n3 cannot reach an active scheduler");
+
+        async Task SqlAsync(string text)
+        {
+            await using var command = server.CreateCommand(text);
+            await command.ExecuteNonQueryAsync();
+        }
+    }
+
+    [Fact]
+    public async Task With_certificates_the_key_reaches_API_nodes_and_no_executor()
+    {
+        TestMachine first = new("first"), api = new("api"), worker = new("worker");
+        started.AddRange([worker, api, first]);
+        TestMachine.Done(await first.InitAsync());
+        await first.StartAsync();
+        foreach (var (machine, role) in new[] { (api, "api"), (worker, "executor") })
+        {
+            TestMachine.Done(await machine.JoinAsync(first.Address, await first.InviteAsync($"--roles {role}"), "--set", "dcron.node.connection=member"));
+            await machine.StartAsync();
+        }
+
+        await first.UntilAsync("lists all nodes", async () => (await first.JsonAsync("node list")).GetArrayLength() == 3);
+        TestMachine.Done(await first.DcronAsync($"channel set hook type=webhook url={hook.Address}hush"));
+
+        await api.UntilAsync("has the key", () => Task.FromResult(Directory.Exists(Path.Combine(api.Data, "channel-keys"))));
+        Assert.False(Directory.Exists(Path.Combine(worker.Data, "channel-keys")));
+        Assert.Equal("admin", (await first.JsonAsync("channel show hook")).GetProperty("updatedBy").GetString());
+        // A node that has not confirmed would be named on standard error.
+        Assert.Equal(new CliRun(0, "updated hook\n", ""), await first.DcronAsync("channel set hook repeat=1h"));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_keeps_the_way_back_refuses_managed_channels_and_lists_those_in_files()
+    {
+        var node = new InnerNode { Settings = [.. Quick, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"] };
+        started.Add(node);
+        await node.StartAsync();
+
+        using var answer = await node.Http.PutAsJsonAsync("/api/channels/a", new { type = "slack", url = hook.Address });
+
+        Assert.Contains("needs storage format 3. That format is held back by only", await answer.Content.ReadAsStringAsync());
+        Assert.Equal("webhook\n", await DcronAsync(node.Http, "channel list -o name"));
+        Assert.StartsWith("delivered", await DcronAsync(node.Http, "channel test webhook"));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(started.Select(node => node.DisposeAsync().AsTask()));
+        hook.Dispose();
+        Directory.Delete(folder, recursive: true);
+    }
+
+    private static void AssertNothingInClear(string data, string backup, string log)
+    {
+        var key = File.ReadAllText(Assert.Single(Directory.GetFiles(Path.Combine(data, "channel-keys")))).Trim();
+        var files = string.Concat(Directory.GetFiles(data).Select(file => File.ReadAllText(file, Encoding.Latin1)));
+        var pages = string.Concat(JsonNode.Parse(File.ReadAllText(backup))!["pages"]!.AsArray().Select(page =>
+            new StreamReader(new ZLibStream(new MemoryStream(Convert.FromBase64String($"{page}")), CompressionMode.Decompress), Encoding.Latin1).ReadToEnd()));
+
+        // A setting that is no credential shows that the search would find one.
+        Assert.Contains("own@example.org", File.ReadAllText(Path.Combine(data, "journal.db-wal"), Encoding.Latin1));
+        Assert.Contains("own@example.org", pages);
+        Assert.All(new[] { files, pages, log }, text => Assert.False(text.Contains("hush-") || text.Contains(key)));
+    }
+
+    private static async Task<string> DcronAsync(HttpClient node, string line)
+    {
+        var run = await CliRun.OfAsync(line.Split(' '), endpointVariable: node.BaseAddress!.ToString());
+        Assert.True(run.ExitCode == 0, run.Out + run.Error);
+        return run.Out;
+    }
+
+    private static async Task FailAsync(HttpClient node, string job)
+    {
+        var document = new { schedule = "@manually", work = new { kind = "shell", command = "exit 3" } };
+        (await node.PutAsJsonAsync($"/api/jobs/{job}", document)).EnsureSuccessStatusCode();
+        (await node.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode();
+    }
+
+    private Task ReceivedAsync(string text) => Until.TrueAsync(
+        $"the receiver has '{text}'", () => hook.Taken.Any(body => body.Contains(text)), () => string.Join('\n', hook.Taken));
+
+    private TestNode Start(string name, MailServer mail)
+    {
+        var ports = FreePorts.Next(2);
+        string[] settings = [.. Quick, $"dcron.alerts.smtp.ca-file={JsonSerializer.Serialize(mail.Authority)}"];
+        var node = TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf("single.conf"));
+        started.Add(node);
+        return node;
+    }
+
+    private async Task<InnerNode> JoinAsync(string name, string database, params string[] more)
+    {
+        var node = new InnerNode
+        {
+            Conf = "postgresql.conf",
+            Settings =
+            [
+                .. Quick, $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}",
+                "dcron.alerts.outage-grace=4s", .. more,
+            ],
+        };
+        started.Add(node);
+        await node.StartAsync();
+        return node;
+    }
+}

@@ -1,0 +1,49 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using k8s.Models;
+
+namespace Dcron.SystemTests.Containers;
+
+/// <summary>The container of a pod as a process, moved to free ports of loopback.</summary>
+internal sealed class RunningPod
+{
+    private readonly int[] ports = FreePorts.Next(3);
+    private readonly V1Container spec;
+
+    public RunningPod(Deployment deployment, V1PodTemplateSpec template, string name, Dictionary<string, string> variables, string[] settings)
+    {
+        (Container, spec) = (deployment.Pod(template, name), template.Spec.Containers[0]);
+        string[] moved =
+        [
+            // As in a cluster, the name by which it goes is not the address that Kubernetes tells.
+            "akka.remote.dot-netty.tcp.public-hostname=localhost", "akka.remote.dot-netty.tcp.hostname=127.0.0.1", $"akka.remote.dot-netty.tcp.port={Remoting}",
+            "dcron.http.host=127.0.0.1", $"dcron.http.port={ports[1]}", "dcron.probes.host=127.0.0.1", $"dcron.probes.port={ports[2]}",
+            "dcron.log.format=text", "akka.cluster.failure-detector.acceptable-heartbeat-pause=120s", "dcron.client.timeout=60s",
+        ];
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPemFile(deployment.PathOf("certificates/ca.pem"));
+        var handler = new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = trust } };
+        var http = new HttpClient(handler) { BaseAddress = new($"https://127.0.0.1:{ports[1]}") };
+        string[] args = [.. Container.Args, .. moved.Concat(settings).SelectMany(setting => new[] { "--set", setting })];
+        Process = TestNode.StartWith(name, http, args, Container.Variables.Concat(variables).ToDictionary());
+    }
+
+    public Container Container { get; }
+
+    public TestNode Process { get; }
+
+    public int Remoting => ports[0];
+
+    public async Task<bool> IsLiveAsync() => await PassesAsync(spec.StartupProbe.HttpGet) && await PassesAsync(spec.LivenessProbe.HttpGet);
+
+    public Task<bool> IsReadyAsync() => PassesAsync(spec.ReadinessProbe.HttpGet);
+
+    public Task<string> ScrapeAsync() => Process.Http.GetStringAsync($"http://127.0.0.1:{ports[2]}/metrics");
+
+    private async Task<bool> PassesAsync(V1HTTPGetAction probe)
+    {
+        var port = ports[Array.IndexOf(["remoting", "https", "probes"], probe.Port.Value)];
+        using var answer = await Process.Http.GetAsync($"{probe.Scheme ?? "http"}://127.0.0.1:{port}{probe.Path}");
+        return answer.StatusCode == HttpStatusCode.OK;
+    }
+}

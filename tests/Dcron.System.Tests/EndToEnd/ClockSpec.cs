@@ -1,0 +1,89 @@
+using System.Globalization;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>A real node whose clock is put forward and back by an hour: nothing is early, nothing runs twice, and each due time has one explanation.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class ClockSpec
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    [Fact]
+    public async Task An_hour_forward_and_back_runs_nothing_early_and_nothing_twice()
+    {
+        await using var node = new OneNode();
+        var clock = await StartAsync(node);
+        var runs = new RunFile(Path.Combine(node.Directory, "runs"));
+        await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
+        await node.UntilAsync("four runs", () => runs.Read().Count >= 4);
+        await node.Process.PutJobAsync("long", new { schedule = "@manually", timeout = "30m", work = new { kind = "shell", command = "sleep 600" } });
+        var running = (await node.DcronAsync("job", "run", "long")).Out.Trim();
+
+        var forward = await PutAsync(node, clock, Hour);
+        await node.UntilAsync("runs of the hour ahead", () => runs.Read().Count(r => r.Due > forward) >= 4);
+        var back = await PutAsync(node, clock, TimeSpan.Zero);
+        // What has been served in the hour ahead is not served again: the job rests until the clock has come there. Others go on.
+        await node.Process.PutJobAsync("new", runs.Document("* * * * * *"));
+        await node.UntilAsync("a run of a job that is new", () => Of("new").Count >= 1);
+        var served = Of(RunFile.Job).Count;
+        await node.UntilAsync("runs of a job that is new", () => Of("new").Count >= 4);
+        Assert.Equal(served, Of(RunFile.Job).Count);
+        await node.UntilAsync("the list of jobs is live", async () => (await node.Process.GetAsync("/api/jobs?state=running")).GetProperty("total").GetInt32() >= 1);
+        Assert.Equal("Null", (await node.Process.GetAsync($"/api/executions/{running}")).GetProperty("outcome").ValueKind.ToString());
+
+        await node.DcronAsync("job", "delete", "new", "--yes");
+        await PutAsync(node, clock, Hour);
+        await node.UntilAsync("runs of the hour ahead go on", () => Of(RunFile.Job).Count >= served + 4);
+        var accounting = await node.Process.GetAsync($"/api/jobs/{RunFile.Job}/accounting?from={Text(back.AddMinutes(-1))}&to={Text(forward.AddMinutes(1))}");
+        var ticks = Of(RunFile.Job);
+        Assert.Equal(ticks.Count, ticks.Select(r => r.Due).Distinct().Count());
+        foreach (var entry in accounting.GetProperty("items").EnumerateArray())
+            if (entry.TryGetProperty("startedAt", out var started) && started.ValueKind == System.Text.Json.JsonValueKind.String)
+                Assert.True(started.GetDateTimeOffset() >= entry.GetProperty("due").GetDateTimeOffset(), $"Early: {entry}\n{node.Process.Log}");
+
+        List<RunFile.Line> Of(string job) => [.. runs.Read().Where(r => r.Execution.StartsWith(job + ".", StringComparison.Ordinal))];
+    }
+
+    // A process that is stopped while its clock goes on sees what one sees on a machine that slept.
+    [Fact]
+    public async Task A_sleep_of_two_hours_runs_only_what_the_policy_of_each_job_wants()
+    {
+        await using var node = new OneNode();
+        var clock = await StartAsync(node);
+        var runs = new RunFile(Path.Combine(node.Directory, "runs"));
+        await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *", "skip"));
+        await node.UntilAsync("four runs", () => runs.Read().Count >= 4);
+
+        await node.Process.SignalAsync("STOP");
+        var slept = TimeProvider.System.GetUtcNow();
+        var woke = clock.Put(2 * Hour);
+        await node.Process.SignalAsync("CONT");
+        await node.UntilAsync("runs after the sleep", () => runs.Read().Count(r => r.Due > woke) >= 4);
+
+        // What is late by less than a minute is merely late, and one may have been on its way.
+        Assert.DoesNotContain(runs.Read(), r => r.Due > slept.AddSeconds(2) && r.Due < woke.AddSeconds(-61));
+        Assert.All(await runs.UnrunAsync(node.Process, () => node.Process.Log), e => Assert.Contains("misfire", e.GetProperty("reason").GetString()));
+    }
+
+    private static async Task<ShiftedClock> StartAsync(OneNode node)
+    {
+        var clock = new ShiftedClock(Path.Combine(node.Directory, "clock"));
+        foreach (var (name, value) in clock.Environment) node.Environment[name] = value;
+        await node.InitializeAsync();
+        return clock;
+    }
+
+    // The process looks at the file once a second; the date of its answers tells when it has.
+    private static async Task<DateTimeOffset> PutAsync(OneNode node, ShiftedClock clock, TimeSpan from)
+    {
+        var now = clock.Put(from);
+        await node.UntilAsync("the node sees its clock", async () =>
+        {
+            using var answer = await node.Process.Http.GetAsync("/health");
+            return answer.Headers.Date is { } date && (date - now).Duration() < TimeSpan.FromMinutes(1);
+        });
+        return now;
+    }
+
+    private static string Text(DateTimeOffset at) => at.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+}

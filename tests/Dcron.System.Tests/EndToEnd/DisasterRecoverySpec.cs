@@ -1,0 +1,128 @@
+using Dcron.Actors.Settings;
+using Dcron.Core.Primitives;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Options;
+using static Dcron.Fixtures.TestMachine;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>Every machine is lost, and the cluster comes back from what the manual says to keep.</summary>
+public sealed class DisasterRecoverySpec : IAsyncDisposable
+{
+    private readonly TestMachine machine = new("n1");
+    private readonly string[] etcdPorts =
+        ["--set", $"dcron.store.etcd.client-port={FreePorts.Next()}", "--set", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
+    private TestNode? node;
+
+    private RunFile Runs => new(Path.Combine(machine.Home, "runs"));
+
+    private string Backup => Path.Combine(machine.Home, "backup");
+
+    [Fact]
+    public async Task One_command_restores_the_cluster_paused_and_nothing_runs_twice()
+    {
+        Done(await machine.InitAsync(["--store", "etcd", "--set", "dcron.scheduler.arm-ahead=1s", .. etcdPorts]));
+        await StartAsync();
+        Done(await machine.DcronAsync("job apply -f -", $$"""
+            {"name": "tick", "schedule": "* * * * * *", "misfire": {"policy": "all"},
+             "work": {"kind": "shell", "command": "echo $DCRON_DUE_TIME $DCRON_EXECUTION_ID $DCRON_ATTEMPT $DCRON_NODE >> '{{Runs.Path}}'"} }
+            """));
+        await RunsAgainAsync(1);
+        var snapshot = await TakeSnapshotAsync();
+        await RunsAgainAsync(4);
+        var cluster = machine.Config.Trust!.Identity.Cluster;
+        await LoseMachineAsync();
+        var ranBefore = Runs.Read();
+
+        Restore("trust", "node.conf");
+        Done(await machine.DcrondAsync("store", "recover", "--data-dir", machine.Data, "--snapshot", snapshot, "--paused", "--yes"));
+        await StartAsync();
+
+        Assert.Equal(cluster, (await machine.LoadAsync()).Trust!.Identity.Cluster);
+        await machine.UntilAsync("has recorded the pause", () => Task.FromResult(!File.Exists(Path.Combine(machine.Data, "n1.rollback"))));
+        Assert.Contains("the store was restored", Done(await machine.DcronAsync("cluster show")), StringComparison.Ordinal);
+        Assert.Equal(ranBefore, Runs.Read());
+        Done(await machine.DcronAsync("cluster resume"));
+        await RunsAgainAsync(1);
+        Assert.Distinct(Runs.Read().Select(run => run.Due));
+        await machine.UntilAsync("explains the missing window", async () =>
+            (await machine.DcronAsync($"job why tick {ranBefore[^1].Due.UtcDateTime:s}Z")).Out.Contains("rolled back", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("trust")]
+    [InlineData("trust", "node.conf")]
+    public async Task A_machine_with_another_address_gets_the_settings_of_the_lost_node(params string[] kept)
+    {
+        Done(await machine.InitAsync(["--store", "etcd", .. etcdPorts]));
+        var before = await machine.LoadAsync();
+        Directory.Move(machine.Data, Backup);
+        string[] recover = ["store", "recover", "--data-dir", machine.Data, "--snapshot", "none.db", "--address", "127.0.0.2", "--yes"];
+        Assert.Contains("has no 'trust' directory", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
+
+        Restore(kept);
+
+        Assert.Contains("none.db does not exist", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
+        var after = await machine.LoadAsync();
+        Assert.Equal(
+            (before.Name, before.Trust!.Identity, before.RemotingPort, before.Http.Port, "127.0.0.2", "127.0.0.2"),
+            (after.Name, after.Trust!.Identity, after.RemotingPort, after.Http.Port, after.Etcd!.Managed!.Host, after.Http.Address.ToString()));
+    }
+
+    [Fact]
+    public async Task Mark_restored_leaves_a_notice_where_the_scheduler_reads_it()
+    {
+        string[] mark = ["store", "mark-restored", "--data-dir", machine.Data, "--paused", "--catch-up"];
+        Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync(mark)).ExitCode);
+        Done(await machine.InitAsync());
+
+        Done(await machine.DcrondAsync(mark));
+
+        Assert.True(DcronSettings.From((await machine.LoadAsync()).Hocon).RollbackFile!.Read() is { CatchUp: true, Paused: true });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (node is not null) await node.DisposeAsync();
+        await EtcdProcess.StopLeftAsync(new StoreFolder(machine.Data));
+        await machine.DisposeAsync();
+    }
+
+    private Task StartAsync()
+    {
+        node = TestNode.StartAsSetUp("n1", machine.Data, new HttpClient());
+        return Until.TrueAsync("the node is ready", () => node!.Log.Contains("dcron is ready", StringComparison.Ordinal), () => node!.Log);
+    }
+
+    private Task RunsAgainAsync(int times)
+    {
+        var before = Runs.Read().Count;
+        return Until.TrueAsync("the job runs", () => Runs.Read().Count >= before + times, () => node!.Log);
+    }
+
+    // The daily snapshot, taken now and moved off the machine.
+    private async Task<string> TakeSnapshotAsync()
+    {
+        var (settings, cancel) = (ManagedEtcdSettings.Of((await machine.LoadAsync()).Storage), TestContext.Current.CancellationToken);
+        using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
+        var elsewhere = new ManagedEtcdSettings(new StoreFolder(machine.Home), "etcd", settings.Host, settings.ClientPort, settings.PeerPort, Snapshots: 1);
+        var upkeep = new EtcdMaintenance(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);
+        await upkeep.SnapshotAsync((await admin.LookAsync(cancel))!, TimeProvider.System.GetUtcNow(), cancel);
+        return Assert.Single(EtcdMaintenance.SnapshotsIn(elsewhere.Folder));
+    }
+
+    private async Task LoseMachineAsync()
+    {
+        await node!.TerminateAsync();
+        await node.DisposeAsync();
+        node = null;
+        Directory.Move(machine.Data, Backup);
+    }
+
+    private void Restore(params string[] kept)
+    {
+        Directory.CreateDirectory(machine.Data);
+        foreach (var name in kept) Directory.Move(Path.Combine(Backup, name), Path.Combine(machine.Data, name));
+    }
+}

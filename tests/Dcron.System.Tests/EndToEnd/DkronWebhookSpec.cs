@@ -1,0 +1,38 @@
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>Dkron's webhooks, sent by a real node to a receiver on loopback.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class DkronWebhookSpec
+{
+    [Fact]
+    public async Task Tells_of_each_execution_once_and_after_a_crash_of_what_nobody_has_taken()
+    {
+        using var receiver = new WebhookReceiver();
+        await using var node = new OneNode(
+            $"dcron.dkron.webhook-url={receiver.Address}", "dcron.dkron.webhook-payload={{ .JobName }} {{ .Success }} {{ .Output }}", "dcron.dkron.webhook-headers=[\"X-From: after\"]",
+            $"dcron.dkron.pre-webhook-url={receiver.Address}", "dcron.dkron.pre-webhook-payload={{ .JobName }}", "dcron.dkron.pre-webhook-headers=[\"X-From: before\"]");
+        await node.InitializeAsync();
+        await node.Process.PutJobAsync("second-time-lucky", Shell("echo $DCRON_ATTEMPT; test $DCRON_ATTEMPT = 2"));
+        await node.Process.PutJobAsync("fails", Shell("echo no; exit 1"));
+
+        receiver.Answers.Enqueue(503);
+        await node.RunJobAsync("second-time-lucky");
+        await node.RunJobAsync("fails");
+        string[] told = ["after fails false no\nexit code 1", "after second-time-lucky true 2\n", "before fails", "before second-time-lucky"];
+        await node.UntilAsync("both are told of", () => receiver.Taken.Count >= told.Length);
+        Assert.Equal(told, receiver.Taken.Order(StringComparer.Ordinal));
+
+        // Nobody takes the next one before the node is dead.
+        for (var i = 0; i < 100; i++) receiver.Answers.Enqueue(503);
+        await node.RunJobAsync("fails");
+        await node.Process.KillAsync();
+        receiver.Answers.Clear();
+        node.Process.Restart();
+        await node.Process.UntilReadyAsync();
+        // Its output may have died with the node.
+        await node.UntilAsync("the new process tells of it", () => receiver.Taken.Count(text => text.StartsWith("after fails false", StringComparison.Ordinal)) == 2);
+        Assert.Single(receiver.Taken, text => text == told[1]);
+    }
+
+    private static object Shell(string command) => new { schedule = "@manually", retry = new { attempts = 2, delay = "1s" }, work = new { kind = "shell", command } };
+}

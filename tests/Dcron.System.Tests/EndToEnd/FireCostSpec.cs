@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Net.Http.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>
+/// What a fire costs a real node on SQLite, in bytes, which unlike seconds are much the same on every machine. The bounds are generous: at this
+/// rate what a node does anyway weighs more than in <c>./build.sh bench</c>.
+/// </summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class FireCostSpec
+{
+    private const int WarmUpRounds = 5, MeasuredRounds = 5;
+
+    [Fact]
+    public Task A_no_op_allocates_and_writes_little() =>
+        AssertCostAsync(2000, i => new { name = $"job-{i}", schedule = "* * * * * *", work = new { kind = "noop" } }, 10_000, 1000);
+
+    [Fact]
+    public async Task An_HTTP_request_allocates_and_writes_little()
+    {
+        var (builder, url) = (WebApplication.CreateEmptyBuilder(new()), $"http://127.0.0.1:{FreePorts.Next()}");
+        builder.WebHost.UseKestrelCore().UseUrls(url);
+        await using var server = builder.Build();
+        server.Run(http => http.Response.WriteAsync("""{"status":"accepted","queue":"default","position":17}"""));
+        await server.StartAsync();
+
+        // This placement keeps them on the path that jobs with an ordinary schedule take.
+        var (work, target) = (new { kind = "http", url }, new { place = "round-robin" });
+        await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 45_000, 4000);
+    }
+
+    private static async Task AssertCostAsync(int count, Func<int, object> job, int mostAllocated, int mostWritten)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "what Linux tells of processes");
+        var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-cost-").FullName, FreePorts.Next(2));
+        try
+        {
+            // From the first end on, as under lasting load.
+            string[] packed = ["dcron.history.pack-above=0"];
+            await using var node = TestNode.Start("cost", ports[0], ports[1], folder, packed, TestNode.Conf("single.conf"));
+            await node.UntilReadyAsync();
+            var jobs = Enumerable.Range(0, count).Select(job);
+            (await node.Http.PostAsJsonAsync("/api/jobs:apply", jobs)).EnsureSuccessStatusCode();
+
+            var before = await CountAsync(node, (await CountAsync(node, 0)).Fires + (WarmUpRounds * count));
+            var after = await CountAsync(node, before.Fires + (MeasuredRounds * count));
+
+            var fires = after.Fires - before.Fires;
+            var (allocated, written) = ((after.Allocated - before.Allocated) / fires, (after.Written - before.Written) / fires);
+            TestContext.Current.TestOutputHelper!.WriteLine($"a fire allocates {allocated:0} bytes and writes {written:0}");
+            Assert.InRange(allocated, 1, mostAllocated);
+            Assert.InRange(written, 1, mostWritten);
+        }
+        finally
+        {
+            await Folders.DeleteAsync(folder);
+        }
+    }
+
+    // Once there were so many fires. Written is what was handed to the system, whatever its file system makes of that.
+    private static async Task<(double Fires, double Allocated, double Written)> CountAsync(TestNode node, double least)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3), TimeProvider.System);
+        // Seldom, since the answers are counted too.
+        using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System);
+        while (true)
+        {
+            var metrics = (await node.Http.GetStringAsync("/metrics")).Split('\n');
+            if (Sum(metrics, "dcron_attempts_ended_total") is var fires && fires >= least)
+                return (fires, Sum(metrics, "dotnet_gc_heap_total_allocated_bytes"), Sum(await File.ReadAllLinesAsync($"/proc/{node.Id}/io"), "wchar:"));
+            await pace.WaitForNextTickAsync(patience.Token);
+        }
+    }
+
+    private static double Sum(string[] lines, string name) =>
+        lines.Where(line => line.StartsWith(name, StringComparison.Ordinal)).Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+}

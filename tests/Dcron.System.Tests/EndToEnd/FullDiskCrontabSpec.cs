@@ -1,0 +1,43 @@
+using Dcron.Testing.Processes;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>A node whose data directory is a small file system in a private mount namespace. One of its lines is the cleanup.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class FullDiskCrontabSpec : IAsyncDisposable
+{
+    private const string Machine = "mkdir data && mount -t tmpfs -o size=32m full data && { cat /dev/zero >data/filler; exec \"$@\"; }";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-full-").FullName;
+
+    private string[] Runs => File.Exists($"{folder}/runs") ? File.ReadAllLines($"{folder}/runs") : [];
+
+    public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
+
+    [Fact]
+    public async Task Lines_run_after_a_start_on_a_full_disk_and_their_history_follows_the_cleanup()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
+        var ports = FreePorts.Next(2);
+        await File.WriteAllTextAsync($"{folder}/crontab", $"""
+            MAILTO=""
+            @every 2s root cd {folder}; echo $DCRON_EXECUTION_ID >>runs; echo cleaning; if [ -e gate ]; then rm -f data/filler; fi
+
+            """);
+        await using var node = new Command(
+            "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", Machine, "sh", "dotnet", TestNode.Program,
+            "--set", $"dcron.crontabs.system={folder}/crontab", "--set", $"dcron.data-dir={folder}/data", "--set", "dcron.executor.orphans=adopt",
+            "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}")
+        { Folder = folder }.Start();
+
+        await node.SaysAsync("Lines still run");
+        await Until.TrueAsync("the line runs", () => Runs.Length >= 3, () => node.Said);
+        await File.WriteAllTextAsync($"{folder}/gate", "");
+
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}") };
+        await Until.TrueAsync(
+            "the first run is in the history",
+            async () => await http.GetStringAsync($"/api/executions/{Runs[0]}/output") == "cleaning\n", () => node.Said);
+        Assert.Distinct(Runs);
+    }
+}

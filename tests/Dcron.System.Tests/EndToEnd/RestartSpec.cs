@@ -1,0 +1,100 @@
+using System.Text.Json;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>One node that ends and comes back: what was, still is, and every due time between has one explanation.</summary>
+public sealed class RestartSpec
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Jobs_history_and_policies_outlive_the_process(bool killed)
+    {
+        await using var node = await OneNode.StartAsync();
+        var runs = new RunFile(Path.Combine(node.Directory, "runs"));
+        await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
+        await node.Process.PutJobAsync("careful", new
+        {
+            schedule = "0 4 * * *", timezone = "Europe/Berlin", work = new { kind = "shell", command = "true" }, misfire = new { policy = "all", window = "2h" },
+            overlap = "skip", retry = new { attempts = 2, delay = "5s" }, labels = new { team = "ops" },
+        });
+        await node.DcronAsync("job", "pause", "careful", "--reason", "until the restart");
+        await node.UntilAsync("three runs", () => runs.Read().Count >= 3);
+        var document = (await node.DcronAsync("job", "show", "careful", "--document")).Out;
+        var oldest = runs.Read()[0].Execution;
+        await node.EndOfAsync(oldest);
+
+        if (killed) await node.Process.KillAsync();
+        else Assert.Equal(0, await node.Process.TerminateAsync());
+        var ended = TimeProvider.System.GetUtcNow();
+        await Until.TrueAsync("some due times were missed", () => TimeProvider.System.GetUtcNow() > ended.AddSeconds(2));
+        node.Process.Restart();
+        await node.Process.UntilReadyAsync();
+
+        Assert.Equal(document, (await node.DcronAsync("job", "show", "careful", "--document")).Out);
+        var careful = (await node.DcronAsync("job", "show", "careful", "-o", "json")).Json;
+        Assert.Equal("until the restart", careful.GetProperty("paused").GetProperty("reason").GetString());
+        Assert.Equal("Succeeded", (await node.Process.GetAsync($"/api/executions/{oldest}")).GetProperty("outcome").GetString());
+        var again = TimeProvider.System.GetUtcNow();
+        await node.UntilAsync("new runs", () => runs.Read().Any(r => r.Due > again));
+
+        // What was missed is late by less than the threshold of a misfire, so it runs. What a killed process had begun, and only that, is
+        // lost: it kept a file of what it started.
+        var unrun = await runs.UnrunAsync(node.Process, () => node.Process.Log);
+        Assert.InRange(unrun.Count, 0, killed ? 1 : 0);
+        Assert.All(unrun, e => Assert.Equal(("Lost", OneNode.Name), (e.GetProperty("outcome").GetString(), e.GetProperty("node").GetString())));
+    }
+
+    [Fact]
+    public async Task Sigterm_lets_running_work_end_refuses_requests_and_ends_with_0()
+    {
+        await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=120s");
+        var (started, mayEnd, done) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "may-end"), Path.Combine(node.Directory, "done"));
+        await node.Process.PutJobAsync("slow", new { schedule = "@manually", work = new { kind = "shell", command = $"touch {started}; while [ ! -e {mayEnd} ]; do sleep 0.1; done; touch {done}" } });
+        await node.DcronAsync("job", "run", "slow");
+        await node.UntilAsync("the work has begun", () => File.Exists(started));
+
+        var ending = node.Process.TerminateAsync();
+        await node.UntilAsync("HTTP takes no more requests", async () => (await node.TryDcronAsync("job", "list")).ExitCode == 3);
+        Assert.False(ending.IsCompleted, "The node did not wait for what it runs.");
+        await File.WriteAllTextAsync(mayEnd, "");
+
+        Assert.Equal(0, await ending);
+        Assert.True(File.Exists(done), $"The work was not let to its end.\n{node.Process.Log}");
+        var log = node.Process.Log.Split('\n');
+        Assert.Single(log, l => l.Contains("Draining: waiting for 1 running attempts", StringComparison.Ordinal));
+        Assert.Contains(log, l => l.EndsWith("dcrond has stopped", StringComparison.Ordinal));
+        // That its heartbeat was late says how busy the machine is.
+        Assert.DoesNotContain(log, l => (l.Contains(" WRN ", StringComparison.Ordinal) && !l.Contains("heartbeat", StringComparison.Ordinal)) || l.Contains(" ERR ", StringComparison.Ordinal));
+
+        node.Process.Restart();
+        await node.Process.UntilReadyAsync();
+        var last = (await node.DcronAsync("job", "history", "slow", "-o", "json")).Json[0];
+        Assert.Equal("Succeeded", last.GetProperty("outcome").GetString());
+    }
+
+    [Fact]
+    public async Task What_a_stop_cuts_off_is_lost_as_after_a_crash_and_runs_again_where_the_job_says_so()
+    {
+        await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=100ms");
+        var (started, alarmed) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "alarmed"));
+        object Stuck(string onLost) => new { schedule = "@manually", onLost, work = new { kind = "shell", command = $"[ $DCRON_ATTEMPT -gt 1 ] || {{ echo >>{started}; exec sleep 600; }}" } };
+        await node.Process.PutJobAsync("again", Stuck("rerun"));
+        await node.Process.PutJobAsync("once", Stuck("mark"));
+        await node.Process.PutJobAsync("alarm", new { after = new { jobs = new[] { "once" }, on = "failure" }, work = new { kind = "shell", command = $"touch {alarmed}" } });
+        await node.DcronAsync("job", "run", "again");
+        await node.DcronAsync("job", "run", "once");
+        await node.UntilAsync("both have begun", () => File.Exists(started) && File.ReadAllLines(started).Length == 2);
+
+        Assert.Equal(0, await node.Process.TerminateAsync());
+        node.Process.Restart();
+        await node.Process.UntilReadyAsync();
+
+        await node.UntilAsync("the follower of the failure has run", () => File.Exists(alarmed));
+        await node.UntilAsync("the second attempt has succeeded", async () => await LastAsync("again") is "Succeeded");
+        Assert.Equal("Lost", await LastAsync("once"));
+
+        async Task<string?> LastAsync(string job) =>
+            (await node.DcronAsync("job", "history", job, "-o", "json")).Json.EnumerateArray().Select(e => e.GetProperty("outcome").GetString()).FirstOrDefault();
+    }
+}

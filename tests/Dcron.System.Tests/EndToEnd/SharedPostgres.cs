@@ -1,0 +1,36 @@
+using Dcron.SystemTests.EndToEnd;
+
+[assembly: AssemblyFixture(typeof(SharedPostgres))]
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>The PostgreSQL server of a whole test run, started by the first test that needs it.</summary>
+public sealed class SharedPostgres : IAsyncDisposable
+{
+    private readonly SemaphoreSlim starting = new(1);
+    private PostgresServer? server;
+    private int databases;
+
+    /// <summary>Makes an empty database and returns its connection string.</summary>
+    public async Task<string> CreateDatabaseAsync() => await (await ServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
+
+    /// <summary>The server itself, which is not the caller's to stop.</summary>
+    public async Task<PostgresServer> ServerAsync()
+    {
+        await starting.WaitAsync();
+        try
+        {
+            return server ??= await PostgresServer.StartAsync();
+        }
+        finally
+        {
+            starting.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (server is not null) await server.DisposeAsync();
+        starting.Dispose();
+    }
+}

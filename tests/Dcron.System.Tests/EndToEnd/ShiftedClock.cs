@@ -1,0 +1,36 @@
+using System.Globalization;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>The wall clock of a process, put forward or back while it runs; its other clocks go on. Needs libfaketime (<c>./build.sh deps</c>).</summary>
+internal sealed class ShiftedClock
+{
+    private readonly string file;
+
+    public ShiftedClock(string file)
+    {
+        this.file = file;
+        Put(TimeSpan.Zero);
+    }
+
+    public IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string>
+    {
+        ["LD_PRELOAD"] = Library,
+        ["FAKETIME_TIMESTAMP_FILE"] = file,
+        ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+        // Else every wait of the runtime ends at once, and the process does nothing but wait again.
+        ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
+        ["FAKETIME_CACHE_DURATION"] = "1",
+    };
+
+    private static string Library =>
+        Directory.GetDirectories("/usr/lib", "*-linux-gnu").Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists)
+        ?? throw new InvalidOperationException("libfaketime is not installed: run ./build.sh deps.");
+
+    /// <summary>Returns what the process takes for now.</summary>
+    public DateTimeOffset Put(TimeSpan from)
+    {
+        File.WriteAllText(file, from.TotalSeconds.ToString("+0;-0;+0", CultureInfo.InvariantCulture));
+        return TimeProvider.System.GetUtcNow() + from;
+    }
+}

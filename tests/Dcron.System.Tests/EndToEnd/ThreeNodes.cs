@@ -1,0 +1,110 @@
+using System.Text.Json;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>Three real nodes (or two) with one store, on loopback.</summary>
+public sealed class ThreeNodes : IAsyncDisposable
+{
+    /// <summary>For specs that wait until a new scheduler has planned runs. Tests of guarantee P3 need the default.</summary>
+    public const string ArmsBriefly = "dcron.scheduler.arm-ahead=3s";
+
+    /// <summary>Longer than <see cref="ArmsBriefly"/>: a run that is due this long after a fault was planned after it.</summary>
+    public static readonly TimeSpan BeyondArmed = TimeSpan.FromSeconds(5);
+
+    // A node that a busy machine starves is not downed. A crash is still noticed at once, by its closed port. A spec's own settings override this.
+    private const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 2m";
+
+    // A new scheduler may take long to find the nodes of a busy machine.
+    private const string NoHaste = "dcron.scheduler.no-node-grace=1m";
+
+    private readonly TestNode?[] nodes;
+
+    private ThreeNodes(string directory, int count) => (Directory, nodes) = (directory, new TestNode?[count]);
+
+    public string Directory { get; }
+
+    /// <summary>Those that have been started, in the order of the seed list.</summary>
+    public IReadOnlyList<TestNode> Nodes => [.. nodes.OfType<TestNode>()];
+
+    public string AllLogs => string.Join("\n", Nodes.Select(n => $"===== {n.Name}\n{n.Log}"));
+
+    /// <summary>Starts all three at once on PostgreSQL, without seeds, and waits until each sees three members up.</summary>
+    /// <param name="settings">Further HOCON, for all three.</param>
+    public static Task<ThreeNodes> StartAsync(string connectionString, string settings = "") =>
+        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], _ => Task.CompletedTask);
+
+    /// <summary>The same one after the other, all with the same seed list.</summary>
+    /// <param name="order">Positions in the seed list.</param>
+    /// <param name="beforeNext">What is waited for before the next one starts.</param>
+    public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int[] order, Func<TestNode, Task> beforeNext) =>
+        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, beforeNext);
+
+    /// <summary>The same on etcd, with as many nodes as wanted; the first has the lowest address.</summary>
+    /// <param name="more">A further file of settings that comes with dcrond.</param>
+    public static Task<ThreeNodes> StartOnEtcdAsync(EtcdServers etcd, int count, string settings, string more = "etcd.conf") => StartAsync(
+        "etcd.conf",
+        $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}\n{settings}",
+        withSeeds: more != "etcd.conf",
+        [.. Enumerable.Range(0, count)],
+        _ => Task.CompletedTask);
+
+    private static string OnPostgres(string connectionString) => $"dcron.postgresql.connection-string = {JsonSerializer.Serialize(connectionString)}";
+
+    private static async Task<ThreeNodes> StartAsync(string store, string settings, bool withSeeds, int[] order, Func<TestNode, Task> beforeNext)
+    {
+        var count = order.Length;
+        var cluster = new ThreeNodes(System.IO.Directory.CreateTempSubdirectory("dcron-three-").FullName, count);
+        try
+        {
+            var ports = FreePorts.Next(2 * count);
+            Array.Sort(ports);
+            string[] more = withSeeds ? [NoHaste, $"akka.cluster.seed-nodes=[{string.Join(",", ports[..count].Select(p => $"\"akka.tcp://dcron@127.0.0.1:{p}\""))}]"] : [NoHaste];
+            var file = Path.Combine(cluster.Directory, "store.conf");
+            await File.WriteAllTextAsync(file, $"{ToleratesPauses}\n{settings}");
+            foreach (var i in order)
+            {
+                var node = TestNode.Start(
+                    $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"), [.. more, $"dcron.node.tags.node=n{i + 1}"],
+                    TestNode.Conf(store), file);
+                cluster.nodes[i] = node;
+                await beforeNext(node);
+            }
+
+            foreach (var node in cluster.Nodes) await node.UntilReadyAsync();
+            await cluster.UntilAllUpAsync();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
+    public Task UntilAllUpAsync() => Until.TrueAsync("all members are up, as each of them sees it", async () =>
+    {
+        foreach (var node in Nodes)
+        {
+            var members = (await node.GetAsync("/api/cluster")).GetProperty("members").EnumerateArray().ToList();
+            if (members.Count != nodes.Length || members.Any(m => m.GetProperty("status").GetString() != "up")) return false;
+        }
+
+        return true;
+    }, () => AllLogs);
+
+    /// <summary>The node that schedules now, as any living node tells.</summary>
+    public async Task<TestNode> SchedulerAsync()
+    {
+        var living = Nodes.First(n => !n.HasExited);
+        var name = (await living.GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("node").GetString();
+        return Nodes.Single(n => n.Name == name);
+    }
+
+    public async Task<long> TermAsync(TestNode asked) => (await asked.GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("term").GetInt64();
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var node in Nodes) await node.DisposeAsync();
+        await Folders.DeleteAsync(Directory);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Dcron.SystemTests.EndToEnd;
+
+/// <summary>Real processes: a scheduler node and a linked executor, each with a watched crontab. It is one test, because starts are slow.</summary>
+[Collection(ClustersCollection.Name)]
+public sealed class WatchedCrontabsSpec : IAsyncDisposable
+{
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-watch-").FullName;
+    private readonly List<TestNode> nodes = [];
+    private readonly Socket systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+
+    private TestNode Scheduler => nodes[0];
+
+    [Fact]
+    public async Task Lines_run_without_a_cluster_and_follow_their_files_and_the_scheduler_with_one()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "crontabs are not watched on Windows");
+        var ports = FreePorts.Next(4);
+        using var occupant = new TcpListener(IPAddress.Loopback, ports[0]);
+        occupant.Start();
+        systemd.Bind(new UnixDomainSocketEndPoint(Path.Combine(folder, "a.notify")));
+        Start("a", ports[0], ports[1], "single.conf");
+        var x = Start("x", ports[2], ports[3], "executor.conf", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}");
+        await UntilAsync("plain lines run offline", () => Runs("plain", "a").Count > 0 && Runs("plain", "x").Count > 0 && Runs("boot", "x").Count > 0);
+        Assert.Empty(Runs("shared"));
+        await UntilAsync("the boot can go on without the cluster", () => systemd.Available > 0);
+
+        occupant.Stop();
+        await Scheduler.UntilReadyAsync();
+        var (first, boot) = (Runs("plain", "x")[0], Runs("boot", "x")[0]);
+        await UntilOutputAsync(first, "v1\n");
+        await UntilOutputAsync(boot, "begun\n");
+        await UntilAsync("the once line runs", () => Runs("shared").Count > 0);
+
+        // The file changes while the node is down, and the @reboot command outlives it.
+        await x.KillAsync();
+        Deploy("x", "v2", "61 * * * * root true\n");
+        x.Restart();
+        await UntilAsync("the edited line runs", () => Runs("plain", "x v2").Count > 0);
+        var plain = first.Split('.')[0];
+        Assert.StartsWith($"{plain}.", Runs("plain", "x v2")[0]);
+        await UntilAsync("doctor names the line", async () => $"{await RunCliAsync("doctor")}".Contains($"{FileOf("x")}:8", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "");
+        await UntilOutputAsync(boot, "begun\nended\n");
+        await UntilAsync("it succeeds",
+            async () => $"{JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/executions/{boot}"))!["outcome"]}" == "Succeeded");
+
+        Deploy("a", "v2");
+        await UntilAsync("the new once line runs", () => Runs("shared", "v2").Count > 0);
+        await UntilAsync("x is linked again", async () => (await RunCliAsync($"run {plain} --wait")).ExitCode == 0);
+
+        File.Delete(FileOf("a"));
+        await UntilAsync("the linked executor runs the once line", () => Runs("shared", "x v2").Count > 0);
+
+        // The watched jobs exist in the cluster that a backup is restored into, and take their pauses from it.
+        foreach (var command in new[] { $"job pause {plain}", $"backup create {folder}/backup", $"job resume {plain}", $"backup restore {folder}/backup" })
+            TestMachine.Done(await RunCliAsync(command));
+        Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
+
+        foreach (var node in new[] { x, Scheduler }) Assert.Equal(0, await node.TerminateAsync());
+        // The cluster's host also stops when the node only retries, and systemd would then end the service.
+        Assert.Equal(["READY=1"], Notifications().Distinct());
+        Assert.Single(Runs("boot", "x"));
+        Assert.Distinct(Runs(""));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var node in nodes) await node.DisposeAsync();
+        systemd.Dispose();
+        await Folders.DeleteAsync(folder);
+    }
+
+    private IEnumerable<string> Notifications()
+    {
+        var buffer = new byte[256];
+        while (systemd.Available > 0) yield return Encoding.UTF8.GetString(buffer, 0, systemd.Receive(buffer));
+    }
+
+    private TestNode Start(string name, int port, int httpPort, string conf, params string[] settings)
+    {
+        Deploy(name, "v1");
+        string[] all = [$"dcron.crontabs.system={FileOf(name)}", "dcron.executor.orphans=adopt", .. settings];
+        Dictionary<string, string> variables = nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
+        nodes.Add(TestNode.Start(name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.Conf(conf)));
+        return nodes[^1];
+    }
+
+    private string FileOf(string node) => Path.Combine(folder, $"{node}.d", "app");
+
+    private void Deploy(string node, string version, string more = "")
+    {
+        var note = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE {version} >>{folder}/runs";
+        var next = Path.Combine(folder, "next");
+        File.WriteAllText(next, $"""
+            MAILTO=""
+            # dcron: name=plain
+            @every 4s {note}; echo {version}
+            # dcron: once name=shared
+            @every 3s {note}
+            # dcron: name=boot
+            @reboot {note}; echo begun; until [ -e {folder}/gate ]; do sleep 1; done; echo ended
+            {more}
+            """);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        Directory.CreateDirectory(Path.Combine(folder, $"{node}.d"));
+        File.Move(next, FileOf(node), overwrite: true);
+    }
+
+    /// <summary>The IDs of the executions that have started.</summary>
+    /// <param name="detail">A node, a version, or both.</param>
+    private List<string> Runs(string job, string detail = "") =>
+    [
+        .. from line in File.Exists($"{folder}/runs") ? File.ReadAllLines($"{folder}/runs") : []
+           where line.StartsWith(job, StringComparison.Ordinal) && line.Contains($" {detail}", StringComparison.Ordinal)
+           select line.Split(' ')[0],
+    ];
+
+    private Task<CliRun> RunCliAsync(string line) => CliRun.OfAsync(
+        line.Split(' '), endpointVariable: Scheduler.Http.BaseAddress!.ToString(), change: terminal => terminal with { Clock = TimeProvider.System });
+
+    private Task UntilOutputAsync(string execution, string output) =>
+        UntilAsync($"{execution} has printed '{output}'", async () => await Scheduler.Http.GetStringAsync($"/api/executions/{execution}/output") == output);
+
+    private Task UntilAsync(string what, Func<bool> holds) => UntilAsync(what, () => Task.FromResult(holds()));
+
+    private Task UntilAsync(string what, Func<Task<bool>> holds) =>
+        Until.TrueAsync(what, holds, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}")));
+}

@@ -1,0 +1,61 @@
+using System.Text.RegularExpressions;
+
+namespace Dcron.SystemTests.Manual;
+
+/// <summary>
+/// Reads the commands of a tutorial. An <c>sh</c> block is one step. In a <c>console</c> block, each line after a <c>$</c> prompt is a step, followed
+/// by its output, in which a line of three dots stands for omitted lines.
+/// </summary>
+internal static partial class Transcript
+{
+    /// <summary>Put on the line before a block that the tests cannot run.</summary>
+    public const string NeedsSeveralMachines = "<!-- needs several machines -->";
+
+    /// <summary>Fails the test if the page has a block that is neither a step nor marked, so that none goes untested unnoticed.</summary>
+    public static IReadOnlyList<Step> StepsOf(Page page)
+    {
+        var unmarked = page with { Text = Marked().Replace(page.Text, "") };
+        Assert.False(AnyFence().IsMatch(unmarked.Prose), $"{page} has a code block that cannot be read. Use an unindented fence of three backticks.");
+        return [.. unmarked.Blocks.SelectMany(block => StepsOf(page, block.Language, block.Text))];
+    }
+
+    public static IEnumerable<Step> StepsOf(Page page, string language, string text)
+    {
+        if (language == "sh") return [new Step(page.Path, text, [])];
+        Assert.True(
+            language == "console" && text.StartsWith("$ ", StringComparison.Ordinal),
+            $"{page} has a block that is not run. Make it an sh block or a console block with prompts, or put {NeedsSeveralMachines} before it:\n{text}");
+        return
+            from part in ("\n" + text).Split("\n$ ").Skip(1)
+            let lines = part.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            select new Step(page.Path, lines[0], [.. lines.Skip(1).Where(line => line != "...")]);
+    }
+
+    /// <summary>Replaces what differs from run to run: times, IDs, tokens, terms, column widths, and which of the standbys n2 and n3 is chosen.</summary>
+    private static string Normalize(string line) => string.Join(' ', Varying().Replace(line, "*").Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
+    private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
+
+    private const string VaryingPattern =
+        @"\d{4}-?\d\d-?\d\dT[\d:.]+Z(\.k[0-9a-f]+)?|dcron_api_\S+|(?<=(cluster|context) )c[0-9a-f]+\b|(?<=term )\d+|\bn[23]\b";
+
+    [GeneratedRegex(VaryingPattern, Options, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Varying();
+
+    [GeneratedRegex($@"^{NeedsSeveralMachines}\n```.*?^```$", Options | RegexOptions.Singleline, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Marked();
+
+    [GeneratedRegex("```|~~~", Options, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex AnyFence();
+
+    /// <param name="Shown">The lines of output that the page shows.</param>
+    public sealed record Step(string Page, string Commands, IReadOnlyList<string> Shown)
+    {
+        /// <summary>The shown lines that the real output lacks. Order is ignored, because a pipe mixes output and errors differently from a terminal.</summary>
+        public IEnumerable<string> MissingFrom(string output)
+        {
+            var real = output.Split('\n').Select(Normalize).ToList();
+            return [.. Shown.Where(line => !real.Remove(Normalize(line)))];
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Dcron.SystemTests.EndToEnd;
+using Microsoft.Win32.SafeHandles;
+
+namespace Dcron.SystemTests.Network;
+
+/// <summary>A network namespace with an address, and a home folder that no other machine is told of.</summary>
+internal sealed record Machine(string Name, string Address, string Space, string Home)
+{
+    public string DataDir => Path.Combine(Home, "data");
+
+    /// <summary>What comes before a command that is to run there.</summary>
+    public string[] Inside => ["ip", "netns", "exec", Space, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
+}
+
+/// <summary>
+/// Machines at one bridge. Needs root. The bridge has a namespace of its own: whenever an address of the host changes, Chromium aborts
+/// the requests of the UI tests that run at the same time.
+/// </summary>
+internal sealed partial class Machines : IAsyncDisposable
+{
+    // Of the addresses that are set aside for tests of networks.
+    private const string Subnet = "198.18.0";
+
+    private readonly string bridge = $"dcm{Environment.ProcessId}";
+    private readonly List<Machine> all = [];
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-machines-").FullName;
+
+    public async Task<Machine> AddAsync(string name)
+    {
+        if (all.Count == 0) await IpAsync($"netns add {bridge}", $"-n {bridge} link add br0 up type bridge", $"-n {bridge} addr add {Subnet}.254/24 dev br0");
+        var space = $"{bridge}-{all.Count + 1}";
+        var machine = new Machine(name, $"{Subnet}.{all.Count + 1}", space, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName);
+        await IpAsync($"netns add {space}");
+        all.Add(machine);
+        await IpAsync(
+            $"-n {bridge} link add {space} up master br0 type veth peer name eth0 netns {space}",
+            $"-n {space} addr add {machine.Address}/24 dev eth0", $"-n {space} link set eth0 up", $"-n {space} link set lo up");
+        return machine;
+    }
+
+    /// <summary>Connects an HTTP client to a machine, from the bridge's namespace.</summary>
+    public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext request, CancellationToken cancel)
+    {
+        // A socket belongs to the namespace of the thread that creates it. A long-running task has a thread of its own, which ends with it.
+        var socket = await Task.Factory.StartNew(CreateSocket, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Parse(request.DnsEndPoint.Host), request.DnsEndPoint.Port, cancel);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>kill -9 of all that runs there.</summary>
+    public static Task KillAsync(Machine machine) => Until.TrueAsync($"nothing runs on {machine.Name}", async () =>
+    {
+        var processes = (await ProgramRun.OfAsync(["ip", "netns", "pids", machine.Space])).OutLines;
+        if (processes.Length > 0) await ProgramRun.OfAsync(["kill", "-KILL", .. processes]);
+        return processes.Length == 0;
+    });
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var machine in all)
+        {
+            await KillAsync(machine);
+            await IpAsync($"netns del {machine.Space}");
+        }
+
+        if (all.Count > 0) await IpAsync($"netns del {bridge}");
+        await Folders.DeleteAsync(Folder);
+    }
+
+    private Socket CreateSocket()
+    {
+        using var host = File.OpenHandle("/proc/thread-self/ns/net");
+        using var space = File.OpenHandle($"/run/netns/{bridge}");
+        Assert.Equal(0, SetNamespace(space, 0));
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        // Threads that this one starts would inherit the namespace.
+        Assert.Equal(0, SetNamespace(host, 0));
+        return socket;
+    }
+
+    [LibraryImport("libc", EntryPoint = "setns")]
+    private static partial int SetNamespace(SafeFileHandle space, int kind);
+
+    private static async Task IpAsync(params string[] commands)
+    {
+        foreach (var command in commands)
+        {
+            var run = await ProgramRun.OfAsync(["ip", .. command.Split(' ')]);
+            Assert.True(run.ExitCode == 0, $"ip {command}: {run.Error}");
+        }
+    }
+}

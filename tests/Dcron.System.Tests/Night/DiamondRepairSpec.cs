@@ -1,0 +1,249 @@
+using Dcron.SystemTests.Ui;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Night;
+
+/// <summary>From the link in an alert to a repaired workflow, in a browser.</summary>
+[Collection(UiCollection.Name)]
+public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
+{
+    private readonly List<string> created = [];
+    private string team = "";
+
+    private TestNode Node => ui.Cluster.Nodes[0];
+
+    private string Ledger => Path.Combine(ui.Cluster.Directory, team + ".txt");
+
+    private string Fixed => Path.Combine(ui.Cluster.Directory, team + ".fixed");
+
+    [Fact]
+    public async Task Both_failed_branches_are_repaired_in_two_clicks_from_an_execution()
+    {
+        var due = (await BreakAsync("sales", times: 1))[0];
+        await using var page = await ui.OpenAsync($"executions/sales-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
+        var steps = page.Page.Locator(".chain-step");
+        await Expect(page.Page.Locator(".cause h2")).ToHaveTextAsync("sales-rates failed: KeyError: 'CHF'");
+        await Expect(steps).ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
+        await Expect(steps.Last).ToContainTextAsync("depends on sales-orders and sales-rates");
+        await Expect(page.Page.Locator(".flow li > svg path")).ToHaveCountAsync(4);
+        var boxes = await Task.WhenAll((await steps.AllAsync()).Select(step => step.BoundingBoxAsync()));
+        Assert.True(boxes[0]!.Y < boxes[1]!.Y && boxes[1]!.Y == boxes[2]!.Y && boxes[2]!.Y < boxes[3]!.Y, "The branches are not side by side.");
+        await Expect(page.Named(AriaRole.Button, "Rerun failed steps")).ToBeInViewportAsync();
+        await page.AssertEveryLookAsync("execution-diamond");
+
+        await File.WriteAllTextAsync(Fixed, "");
+        await page.Named(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.Named(AriaRole.Button, "Yes, run all 2").ClickAsync();
+        await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);
+        await page.UntilSaysAsync("This run was already repaired.");
+        await page.AssertEveryLookAsync("execution-repaired");
+        Assert.Equal(["load", "orders", "rates"], (await File.ReadAllLinesAsync(Ledger)).Select(line => line.Split(' ')[1]).Order());
+
+        await page.Named(AriaRole.Link, "Open the rerun").ClickAsync();
+        await page.UntilAtAsync($"executions/sales-rates.{due}.r*");
+        await page.MoveAsync($"executions/sales-load.{due}", "Repaired by a rerun of sales-orders, sales-rates");
+
+        await page.MoveAsync($"executions/sales-rates.{due}", "This run was already repaired.");
+        await page.Named(AriaRole.Button, "Run again").ClickAsync();
+        await Expect(page.Page.GetByLabel("Use the original due time")).ToBeCheckedAsync();
+        await page.Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
+        await page.UntilAtAsync($"executions/sales-rates.{due}.m*");
+    }
+
+    [Fact]
+    public async Task The_command_that_the_report_suggests_repairs_both_branches()
+    {
+        await BreakAsync("hint", times: 1);
+        var report = await CliRun.OfAsync(["night", "1h", "--label", "team=hint"], "", $"{Node.Http.BaseAddress}");
+        var suggested = report.Out.Split('\n').Single(line => line.StartsWith("To rerun: dcron night ", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(Fixed, "");
+
+        var options = suggested.Split(' ').SkipWhile(word => word != "--run-from");
+        var rerun = await CliRun.OfAsync(["night", "1h", .. options, "--yes"], "", $"{Node.Http.BaseAddress}");
+
+        Assert.Equal(0, rerun.ExitCode);
+        await UntilReportedAsync("4 scheduled, 4 succeeded");
+    }
+
+    [Fact]
+    public async Task One_branch_is_marked_from_its_execution_and_the_other_from_the_report()
+    {
+        var due = (await BreakAsync("fx", times: 1))[0];
+        await using var page = await ui.OpenAsync($"executions/fx-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
+        var (mark, confirm) = (page.Named(AriaRole.Button, "Mark as succeeded"), page.Named(AriaRole.Button, "Mark and continue"));
+
+        await Expect(mark).ToBeInViewportAsync();
+        await mark.ClickAsync();
+        await Expect(confirm).ToBeDisabledAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("entered <b>CHF</b> manually");
+        await page.UntilSaysAsync("1 other run still needs a repair");
+        await page.AssertEveryLookAsync("mark-dialog");
+        await confirm.ClickAsync();
+
+        await page.UntilSaysAsync("This run was marked as succeeded.");
+        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "orders failed", "rates marked as", "load did not run"]);
+        await page.AssertEveryLookAsync("execution-marked");
+
+        await page.MoveAsync("night?when=1h&label=team%3Dfx", "1 problem needs attention");
+        await mark.ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("no orders today");
+        await confirm.ClickAsync();
+
+        await page.UntilSaysAsync("Nothing needs attention");
+        await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync(["no orders today", "entered <b>CHF</b> manually"]);
+        await UntilReportedAsync("4 scheduled, 2 succeeded, 0 failed, 0 did not run, 2 marked as succeeded");
+        await page.AssertEveryLookAsync("night-marked");
+        Assert.Equal(["load"], (await File.ReadAllLinesAsync(Ledger)).Select(line => line.Split(' ')[1]));
+
+        await page.MoveAsync($"executions/fx-rates.{due}", "This run was marked as succeeded.");
+        await page.Page.Locator(".repaired a").ClickAsync();
+        await Expect(page.Page.Locator(".badge.marked").First).ToHaveTextAsync("Marked");
+        await page.AssertEveryLookAsync("execution-mark");
+    }
+
+    [Fact]
+    public async Task Several_due_times_run_through_the_workflow_in_order_after_the_page_is_closed()
+    {
+        var dueTimes = await BreakAsync("stock", times: 3);
+        await using (var page = await ui.OpenAsync("runs?job=stock-load"))
+        {
+            await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["stock-extract", "stock-orders", "stock-rates", "stock-load"]);
+            await Expect(page.Page.Locator(".run-grid td a")).ToHaveCountAsync(12);
+            await page.AssertEveryLookAsync("run-grid");
+            await page.Page.Locator(".run-grid a[aria-label^=stock-load][aria-label$='did not run']").Last.ClickAsync();
+            await page.UntilAtAsync($"executions/stock-load.{dueTimes[0]}");
+            await Expect(page.Named(AriaRole.Button, "Rerun failed steps")).ToBeVisibleAsync();
+
+            await page.MoveAsync("night?when=1h&label=team%3Dstock", "2 problems need attention");
+            await File.WriteAllTextAsync(Fixed, "");
+            await page.Named(AriaRole.Button, "Rerun failed steps").ClickAsync();
+            await Expect(page.Page.Locator(".cause-acts").First).ToContainTextAsync("oldest first and one at a time");
+            await File.WriteAllTextAsync(Fixed + ".hold", "");
+            await page.Named(AriaRole.Button, "Yes, run all 6").ClickAsync();
+            await page.UntilSaysAsync("Queued: 4 more");
+            await Expect(page.Page.Locator(".cause-acts button")).ToHaveCountAsync(0);
+            await page.ShootAsync("night-queued");
+        }
+
+        File.Delete(Fixed + ".hold");
+        await UntilReportedAsync("12 scheduled, 12 succeeded");
+        var ran = (await File.ReadAllLinesAsync(Ledger)).Select(line => line.Split(' ')[0]).ToList();
+        Assert.Equal((9, 3), (ran.Count, ran.Distinct().Count()));
+        Assert.Equal(ran.Order(StringComparer.Ordinal), ran);
+    }
+
+    [Fact]
+    public async Task A_phone_shows_the_causes_and_the_first_repair_on_the_first_screen()
+    {
+        string[] causes = ["certificate has expired", "permission denied", "no route to host", "quota exceeded", "table is locked", "bad password"];
+        foreach (var (i, cause) in causes.Index()) await PutOnceAsync($"busy-{i}", $"echo 'ERROR: {cause}'; exit 1", "busy");
+        await BreakAsync("busy", times: 1, failedBefore: causes.Length);
+        await using var page = await ui.OpenAsync("night?when=1h&label=team%3Dbusy", width: 390);
+        var lines = page.Page.Locator(".causes li");
+        await Expect(lines).ToHaveCountAsync(5);
+        await Expect(lines.First).ToContainTextAsync("1 failed, blocks 1 job");
+        var button = await page.Page.Locator(".cause-acts button").First.BoundingBoxAsync();
+        Assert.InRange(button!.Y, 0, 844);
+        await page.AssertEveryLookAsync("night-summary");
+
+        await page.Named(AriaRole.Button, "Show all 8 causes").ClickAsync();
+        await Expect(lines).ToHaveCountAsync(8);
+        await lines.Last.Locator("a").ClickAsync();
+        await Expect(page.Page.Locator(".cause").Last).ToBeInViewportAsync();
+
+        await page.MoveAsync("", "Failed or skipped since yesterday");
+        await page.Page.Locator(".failures-rest button").ClickAsync();
+        await Expect(page.Page.Locator(".failures tr", new PageLocatorOptions { HasText = "busy-" })).ToHaveCountAsync(9);
+        await Expect(page.Page.Locator(".channel-hint")).ToHaveCountAsync(0);
+        await page.Named(AriaRole.Link, "Group by cause").ClickAsync();
+        await page.UntilAtAsync("night?when=24h");
+    }
+
+    [Fact]
+    public async Task Long_wide_and_skipping_graphs_are_bounded_and_fit_the_page()
+    {
+        team = "shape";
+        await PutAsync("shape-0", "exit 1", schedule: "@manually");
+        for (var i = 1; i < 7; i++) await PutAsync($"shape-{i}", "true", after: i == 3 ? ["shape-2", "shape-0"] : [$"shape-{i - 1}"]);
+        await PutAsync("shape-hub", "exit 1", schedule: "@manually");
+        for (var i = 0; i < 34; i++) await PutAsync($"shape-export-customer-{i}", "true", after: ["shape-hub"]);
+        await using var page = await ui.OpenAsync("not-found");
+        foreach (var (job, steps) in new[] { ("shape-0", 7), ("shape-hub", 30) })
+        {
+            using var run = await Node.Http.PostAsync($"/api/jobs/{job}/run", null);
+            await page.MoveAsync("executions/" + run.Headers.Location!.ToString().Split('/')[^1], $"{job} failed");
+            await Expect(page.Page.Locator(".chain-step.warn")).ToHaveCountAsync(steps - 1);
+            await page.AssertEveryLookAsync("graph-" + job);
+        }
+
+        await page.UntilSaysAsync("Showing 30 of 35 jobs");
+    }
+
+    [Fact]
+    public async Task The_grid_filters_pages_back_and_explains_a_skip_that_has_no_execution()
+    {
+        created.Add("homeless");
+        var target = new { tags = new { gpu = "none" }, wait = "0s" };
+        await Node.PutJobAsync("homeless", new { schedule = "@every 1s", target, labels = new { team = "homeless" }, work = new { kind = "noop" } });
+        await using var page = await ui.OpenAsync("runs");
+        await page.EnterAsync("Label", "team=homeless");
+        await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["homeless"]);
+        await page.Named(AriaRole.Link, "Older runs").WaitForAsync(new LocatorWaitForOptions { Timeout = 120_000 });
+        await page.AssertEveryLookAsync("run-grid-full");
+
+        await page.Named(AriaRole.Link, "Older runs").ClickAsync();
+        await page.UntilSaysAsync("Latest runs");
+        await page.Page.Locator(".run-grid a[aria-label$='did not run']").Last.ClickAsync();
+        await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("homeless did not run");
+        await Expect(page.Page.GetByText("Execution not found")).ToHaveCountAsync(0);
+        await page.MoveAsync("runs?before=soon", "'soon' is not a valid time");
+    }
+
+    // The tests of a collection share its cluster, and others look for their own jobs on the first screen of a list.
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var job in created.Distinct().Reverse()) (await Node.Http.DeleteAsync($"/api/jobs/{job}")).Dispose();
+    }
+
+    /// <returns>The due times, as execution IDs have them.</returns>
+    private async Task<List<string>> BreakAsync(string name, int times, int failedBefore = 0)
+    {
+        team = name;
+        await PutAsync($"{team}-extract", "true", schedule: "@manually");
+        foreach (var (branch, error) in new[] { ("orders", "ERROR: relation orders does not exist"), ("rates", "KeyError: 'CHF'") })
+            await PutAsync($"{team}-{branch}", $"test -e '{Fixed}' || {{ echo \"{error}\"; exit 1; }}; {Note(branch)}", after: [$"{team}-extract"]);
+        await PutAsync($"{team}-load", $"while test -e '{Fixed}.hold'; do sleep 0.1; done; {Note("load")}", after: [$"{team}-orders", $"{team}-rates"]);
+        var dueTimes = new List<string>();
+        for (var i = 1; i <= times; i++)
+        {
+            dueTimes.Add((await PutOnceAsync($"{team}-extract", "true", team)).Replace("-", "").Replace(":", ""));
+            await UntilReportedAsync($"{i} succeeded, {(2 * i) + failedBefore} failed, {i} did not run");
+        }
+
+        return dueTimes;
+
+        string Note(string step) => $"echo $DCRON_DUE_TIME {step} >> '{Ledger}'";
+    }
+
+    private Task<string> PutOnceAsync(string name, string command, string label) => DueSoon.PutAsync(async schedule =>
+    {
+        team = label;
+        await PutAsync(name, command, schedule);
+        return await Node.GetAsync($"/api/jobs/{name}");
+    });
+
+    private Task UntilReportedAsync(string counts)
+    {
+        var said = "";
+        async Task<bool> SaysAsync() => (said = await Node.Http.GetStringAsync($"/api/night?when=1h&format=text&label=team%3D{team}")).Contains(counts);
+        return Until.TrueAsync(counts, SaysAsync, () => said);
+    }
+
+    private Task PutAsync(string name, string command, string? schedule = null, string[]? after = null)
+    {
+        created.Add(name);
+        return Node.PutJobAsync(
+            name, new { schedule, after = after is null ? null : new { jobs = after }, labels = new { team }, work = new { kind = "shell", command } });
+    }
+}

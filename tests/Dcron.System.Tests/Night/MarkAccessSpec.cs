@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Dcron.Core.Identity;
+using Dcron.SystemTests.Access;
+
+namespace Dcron.SystemTests.Night;
+
+/// <summary>Marking a run as succeeded through the API and the CLI, with authentication.</summary>
+[Collection(AskingCollection.Name)]
+public sealed class MarkAccessSpec(AskingCluster cluster)
+{
+    private const string Body = """{"reason": "loaded manually"}""";
+
+    [Fact]
+    public async Task Only_an_operator_of_the_job_marks_it_and_every_view_says_who_and_why()
+    {
+        const string Report = "GET /api/night?when=1h&label=team%3Dmarks";
+        await PutAsync("mark-read", "false", "@manually");
+        await PutAsync("mark-post", "true", after: "mark-read");
+        var due = (await DueSoon.PutAsync(schedule => PutAsync("mark-read", "false", schedule))).Replace("-", "").Replace(":", "");
+        var (failed, ada) = ($"mark-read.{due}", await cluster.TokenAsync("mark-ada", Role.Operator, "marks"));
+        await UntilSaysAsync(Report, "1 failed, 1 did not run");
+
+        Assert.Equal(403, (await MarkAsync(failed, await cluster.TokenAsync("mark-viewer", Role.Viewer))).Status);
+        Assert.Equal(404, (await MarkAsync(failed, await cluster.TokenAsync("mark-other", Role.Operator, "other"))).Status);
+        Assert.Equal(404, (await MarkAsync(failed + ".typo", ada)).Status);
+        Assert.Contains("is required", (await MarkAsync(failed, ada, """{"reason": " "}""")).Text);
+        Assert.Equal(2, (await RunCliAsync(ada, failed)).ExitCode);
+
+        var run = await RunCliAsync(ada, failed, "--reason", "loaded manually", "--by", "mark-ada");
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        var again = JsonElement.Parse((await MarkAsync(failed, ada, """{"reason": "another"}""")).Text);
+        Assert.False(again.GetProperty("changed").GetBoolean());
+
+        var mark = await cluster.DoAsync($"GET /api/executions/{again.GetProperty("executionId")}");
+        Assert.Equal(
+            $"Skipped|True|mark-ada|{failed}|marked as succeeded by mark-ada: loaded manually", Of(mark, "outcome", "marked", "by", "inPlaceOf", "reason"));
+        Assert.Equal("Failed", Of(await cluster.DoAsync($"GET /api/executions/{failed}"), "outcome"));
+        var job = await cluster.DoAsync("GET /api/jobs/mark-read");
+        Assert.Equal("Skipped|True", Of(job.GetProperty("last")[0], "outcome", "marked"));
+        Assert.Equal(["Failed"], job.GetProperty("recent").EnumerateArray().Select(outcome => outcome.GetString()));
+
+        await UntilSaysAsync(Report, "2 scheduled, 1 succeeded, 0 failed, 0 did not run, 1 marked as succeeded");
+        // The alerts resolve a moment after the mark.
+        await UntilSaysAsync(Report, "\"quiet\":true");
+        var report = await cluster.DoAsync(Report);
+        Assert.Equal("True|1|1", $"{report.GetProperty("quiet")}|{Of(report.GetProperty("counts"), "ran", "marked")}");
+        Assert.Equal("marked|`mark-read` was marked as succeeded: loaded manually (by mark-ada).", Of(report.GetProperty("groups")[0], "fate", "summary"));
+        Assert.Contains("it was marked as succeeded", (await cluster.SendAsync(ada, "POST /api/night:rerun", $$"""{"dueTimes": ["{{failed}}"]}""")).Text);
+        Assert.Contains("because it already succeeded", (await MarkAsync($"mark-post.{due}", ada)).Text);
+
+        await UntilSaysAsync("GET /api/audit?action=job.mark-succeeded", $"{failed}: loaded manually");
+        await UntilSaysAsync("GET /api/audit?action=job.mark-succeeded", "mark-other");
+    }
+
+    [Fact]
+    public async Task A_manual_run_is_refused_while_it_runs_and_is_marked_through_its_failed_rerun()
+    {
+        var hold = Path.Combine(cluster.Data, "mark-hold");
+        await File.WriteAllTextAsync(hold, "");
+        await PutAsync("mark-slow", $"while test -e '{hold}'; do sleep 0.1; done; false", "@manually", team: "slow");
+        await PutAsync("mark-next", "true", after: "mark-slow", team: "slow");
+        var first = Of(await cluster.DoAsync("POST /api/jobs/mark-slow/run"), "executionId");
+
+        var refused = await MarkAsync(first, cluster.Admin);
+        Assert.Equal(409, refused.Status);
+        Assert.Contains("is still running or queued", refused.Text);
+
+        File.Delete(hold);
+        await UntilSaysAsync("GET /api/jobs/mark-slow", """recent":["Failed"]""");
+        var rerun = Of(await cluster.DoAsync("POST /api/jobs/mark-slow/run", $$"""{"inPlaceOf": "{{first}}"}"""), "executionId");
+        await UntilSaysAsync("GET /api/jobs/mark-slow", """recent":["Failed","Failed"]""");
+        Assert.Equal($"{first}|True", Of(await cluster.DoAsync($"POST /api/executions/{rerun}/mark-succeeded", Body), "dueTime", "changed"));
+
+        await UntilSaysAsync("GET /api/jobs/mark-next", """recent":["Succeeded""");
+        Assert.Equal("False", Of(await cluster.DoAsync($"POST /api/executions/{first}/mark-succeeded", Body), "changed"));
+    }
+
+    [Fact]
+    public async Task A_failed_backfill_continues_its_own_chain()
+    {
+        await PutAsync("mark-yearly", "false", "0 0 1 1 *", team: "yearly");
+        await PutAsync("mark-summary", "true", after: "mark-yearly", team: "yearly");
+        await cluster.DoAsync("POST /api/jobs/mark-yearly/backfill", """{"from": "2024-12-31T00:00:00Z", "to": "2025-01-02T00:00:00Z"}""");
+        await UntilSaysAsync("GET /api/jobs/mark-summary", """recent":["Skipped""");
+        var failed = Of((await cluster.DoAsync("GET /api/jobs/mark-yearly")).GetProperty("last")[0], "executionId");
+
+        await cluster.DoAsync($"POST /api/executions/{failed}/mark-succeeded", Body);
+
+        await UntilSaysAsync("GET /api/jobs/mark-summary", """recent":["Succeeded""");
+        Assert.Equal("False", Of(await cluster.DoAsync($"POST /api/executions/{failed}/mark-succeeded", Body), "changed"));
+    }
+
+    private static string Of(JsonElement json, params string[] members) => string.Join('|', members.Select(json.GetProperty));
+
+    private async Task<(int Status, string Text)> MarkAsync(string id, string token, string body = Body)
+    {
+        var answer = await cluster.SendAsync(token, $"POST /api/executions/{id}/mark-succeeded", body);
+        return (answer.Status, answer.Text);
+    }
+
+    private Task<CliRun> RunCliAsync(string token, params string[] arguments) =>
+        CliRun.OfAsync(["execution", "mark-succeeded", .. arguments, "--endpoint", cluster.Endpoint], change: CliRun.With(("DCRON_TOKEN", token)));
+
+    private async Task<JsonElement> PutAsync(string name, string command, string? schedule = null, string? after = null, string team = "marks")
+    {
+        var upstream = after is null ? null : new { jobs = new[] { after } };
+        var job = new { schedule, after = upstream, labels = new { team }, work = new { kind = "shell", command } };
+        await cluster.DoAsync($"PUT /api/jobs/{name}", JsonSerializer.Serialize(job));
+        return await cluster.DoAsync($"GET /api/jobs/{name}");
+    }
+
+    private Task UntilSaysAsync(string request, string text)
+    {
+        var said = "";
+        return Until.TrueAsync(text, async () => (said = (await cluster.DoAsync(request)).GetRawText()).Contains(text), () => said);
+    }
+}

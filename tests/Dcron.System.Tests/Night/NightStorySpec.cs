@@ -1,0 +1,107 @@
+using Dcron.SystemTests.Ui;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Night;
+
+[Collection(UiCollection.Name)]
+public sealed class NightStorySpec(UiCluster ui)
+{
+    private const string Label = "label=team%3Dwarehouse";
+    private const string Transform = """
+        echo "read $$ orders"
+        [ "$1" = net ] && exit
+        echo 'joining tax_rates on country'
+        echo "ERROR:  column $1 does not exist" >&2
+        echo 'rolled back, nothing was written'
+        exit 3
+        """;
+
+    private TestNode Node => ui.Cluster.Nodes[0];
+
+    private string Ledger => Path.Combine(ui.Cluster.Directory, "warehouse.txt");
+
+    [Fact]
+    public async Task A_broken_chain_of_four_is_seen_understood_and_mended_for_its_due_time()
+    {
+        await File.WriteAllTextAsync(Path.Combine(ui.Cluster.Directory, "transform.sh"), Transform);
+        await PutTransformAsync("net", "n1");
+        await PutAsync("warehouse-load", after: "warehouse-transform");
+        await PutAsync("report-sales", after: "warehouse-load");
+        await RunChainAsync("4 scheduled, 4 succeeded, 0 failed, 0 did not run");
+        await PutTransformAsync("vat_rate", "n2");
+        var due = await RunChainAsync("8 scheduled, 5 succeeded, 1 failed, 2 did not run");
+
+        var told = await CliRun.OfAsync(["night", "last", "hour", "--label", "team=warehouse"], endpointVariable: Node.Http.BaseAddress!.ToString());
+        const string Sentence =
+            "`warehouse-transform` failed: column vat_rate does not exist. As a result, `warehouse-load` and `report-sales` did not run.";
+        Assert.Contains(Sentence, told.Out, StringComparison.Ordinal);
+        Assert.Contains("3 of 4 failing", await Node.Http.GetStringAsync("/api/badge?" + Label), StringComparison.Ordinal);
+
+        await using var page = await ui.OpenAsync("wall?" + Label);
+        await page.UntilSaysAsync("3 jobs are failing");
+        await Expect(page.Page.GetByRole(AriaRole.Button)).ToHaveCountAsync(0);
+        await page.AssertEveryLookAsync("wall");
+
+        await page.MoveAsync("night?when=10", "10 has no unit");
+        await SearchAsync(page);
+        await page.MoveAsync("night?when=1h&" + Label, "1 problem needs attention");
+        var card = page.Page.Locator(".cause");
+        await Expect(card.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "transform failed", "load did not run", "sales did not run"]);
+        await Expect(card.Locator("dd")).ToContainTextAsync(["n1 → n2", "1 → 2"]);
+        await Expect(card.Locator("ins")).ToContainTextAsync(["transform.sh vat_rate"]);
+        await Expect(card.Locator(".quoted div").First).ToHaveTextAsync("joining tax_rates on country");
+        await page.AssertEveryLookAsync("night");
+
+        await PutTransformAsync("net", "n2");
+        await page.Named(AriaRole.Button, "Rerun from here").PressAsync("Enter");
+        await page.UntilSaysAsync("All runs succeeded");
+        await Expect(card.Locator(".chain-step.ok")).ToHaveCountAsync(4);
+        await Expect(card).ToBeFocusedAsync();
+        await page.ShootAsync("night-mended");
+        Assert.Equal([$"warehouse-extract {due}", $"warehouse-load {due}", $"report-sales {due}"], (await File.ReadAllLinesAsync(Ledger)).Skip(3));
+        await page.MoveAsync("wall?" + Label, "No jobs are failing");
+    }
+
+    private static async Task SearchAsync(UiPage page)
+    {
+        var box = page.Page.Locator("#find");
+        await box.FillAsync("ware load");
+        await Expect(page.Page.Locator("#found-0")).ToContainTextAsync("warehouse-load");
+        await page.AssertAccessibleAsync();
+        await box.PressAsync("Enter");
+        await page.UntilAtAsync("jobs/warehouse-load");
+
+        await Expect(box).ToHaveValueAsync("");
+        await box.FillAsync("VAT_RATE");
+        await box.PressAsync("ArrowUp");
+        await box.PressAsync("Enter");
+        await Expect(page.Page.Locator(".output-hit mark")).ToHaveTextAsync("vat_rate");
+        await page.AssertEveryLookAsync("search");
+    }
+
+    private async Task<string> RunChainAsync(string counts)
+    {
+        var due = await DueSoon.PutAsync(async schedule =>
+        {
+            await PutAsync("warehouse-extract", schedule: schedule);
+            return await Node.GetAsync("/api/jobs/warehouse-extract");
+        });
+        var said = "";
+        async Task<bool> SaysAsync() => (said = await Node.Http.GetStringAsync("/api/night?when=1h&format=text&" + Label)).Contains(counts);
+        await Until.TrueAsync(counts, SaysAsync, () => said);
+        return due;
+    }
+
+    private Task PutTransformAsync(string column, string node) =>
+        PutAsync("warehouse-transform", after: "warehouse-extract", command: $"cd '{ui.Cluster.Directory}'\nsh transform.sh {column}", node: node);
+
+    private Task PutAsync(string name, string? after = null, string? schedule = null, string? command = null, string node = "n3") => Node.PutJobAsync(name, new
+    {
+        schedule,
+        after = after is null ? null : new { jobs = new[] { after } },
+        labels = new { team = "warehouse" },
+        target = new { tags = new { node } },
+        work = new { kind = "shell", command = command ?? $"echo {name} $DCRON_DUE_TIME >> '{Ledger}'" },
+    });
+}

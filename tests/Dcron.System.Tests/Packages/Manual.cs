@@ -1,0 +1,8 @@
+namespace Dcron.SystemTests.Packages;
+
+internal static class Manual
+{
+    /// <summary>What a page has in fences that name this language.</summary>
+    public static IReadOnlyList<string> Blocks(string page, string language) =>
+        [.. File.ReadAllText(Repository.PathOf(page)).ReplaceLineEndings("\n").Split($"```{language}\n").Skip(1).Select(rest => rest.Split("```")[0])];
+}

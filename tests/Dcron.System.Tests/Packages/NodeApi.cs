@@ -1,0 +1,38 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Dcron.SystemTests.Packages;
+
+/// <summary>A node on loopback. What it refuses is thrown, with its answer, as an <see cref="HttpRequestException"/>.</summary>
+internal sealed record NodeApi(int Port)
+{
+    private static readonly HttpClient Plain = new(new SocketsHttpHandler { UseProxy = false });
+
+    public string Url => $"{(Http == Plain ? "http" : "https")}://127.0.0.1:{Port}";
+
+    private HttpClient Http { get; init; } = Plain;
+
+    /// <summary>The same node over HTTPS, trusting only the authorities in that PEM file.</summary>
+    public NodeApi Secured(string authorities, string token)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPemFile(authorities);
+        var handler = new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = policy } };
+        return this with { Http = new HttpClient(handler) { DefaultRequestHeaders = { Authorization = new("Bearer", token) } } };
+    }
+
+    public Task ReadyAsync() => Until.SeenAsync($"{Url} to be ready", () => SendAsync(HttpMethod.Get, "/health/ready"), _ => true);
+
+    public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await SendAsync(HttpMethod.Get, path))!;
+
+    public async Task<string> SendAsync(HttpMethod method, string path, string? json = null)
+    {
+        using var request = new HttpRequestMessage(method, Url + path);
+        if (json is not null) request.Content = new StringContent(json, Encoding.UTF8, "application/json");
+        using var response = await Http.SendAsync(request);
+        var body = await response.Content.ReadAsStringAsync();
+        if (response.IsSuccessStatusCode) return body;
+        throw new HttpRequestException($"{method} {path}: {response.StatusCode} {body}", null, response.StatusCode);
+    }
+}

@@ -1,0 +1,26 @@
+using Dcron.Testing.Processes;
+
+namespace Dcron.SystemTests.Packages;
+
+/// <summary>What the packing program makes. It runs once for all tests, unless DCRON_PACKED names a folder that it has filled, such as artifacts.</summary>
+internal static class Packed
+{
+    private static readonly Lazy<Task<string>> Folder = new(PackAsync);
+
+    /// <summary>The folder that the archives of a platform hold: both programs and their runtime.</summary>
+    public static async Task<string> LayoutAsync(string platform) => Path.Combine(await Folder.Value, "layouts", platform);
+
+    public static async Task<string> PackagesAsync() => Path.Combine(await Folder.Value, "packages");
+
+    public static async Task<string> PackageAsync(string pattern) => Assert.Single(Directory.GetFiles(await PackagesAsync(), pattern));
+
+    private static async Task<string> PackAsync()
+    {
+        if (Environment.GetEnvironmentVariable("DCRON_PACKED") is { } packed) return Repository.PathOf(packed);
+        var program = $"packaging/Dcron.Pack/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net10.0/Dcron.Pack.dll";
+        var output = new Scratch(inMemory: true);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => output.Dispose();
+        await new Command("dotnet", program, "--for-tests", output.Folder) { Patience = TimeSpan.FromMinutes(30) }.OutputAsync();
+        return output.Folder;
+    }
+}

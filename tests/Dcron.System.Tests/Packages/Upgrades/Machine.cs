@@ -1,0 +1,119 @@
+using System.Text;
+using Dcron.Testing.Processes;
+
+namespace Dcron.SystemTests.Packages.Upgrades;
+
+/// <summary>The place of one node: its name, ports and data stay, whichever release runs there.</summary>
+/// <param name="store">Null: the node is set up by <see cref="SetUpAsync"/>, and runs its own etcd.</param>
+internal sealed class Machine(string name, Store? store) : IAsyncDisposable
+{
+    /// <summary>What doctor says once every node runs this release.</summary>
+    public static readonly string AllUpgraded = $"{typeof(Machine).Assembly.GetName().Version!.ToString(fieldCount: 3)} on all nodes";
+
+    // Nothing here is about speed: no node is taken for dead, and no due time given up, on a machine that is merely busy.
+    private static readonly string[] Patient =
+    [
+        "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m", "akka.coordinated-shutdown.default-phase-timeout=30s",
+        "akka.coordinated-shutdown.phases.cluster-exiting.timeout=1m", "dcron.node.drain-timeout=2m", "dcron.scheduler.no-node-grace=5m",
+        "dcron.scheduler.doubt-grace=5m", "dcron.client.timeout=60s", "dcron.executor.warrant=10s",
+    ];
+
+    // These processes live too briefly to gain from being compiled twice.
+    private static readonly Dictionary<string, string?> Thrifty = new()
+    {
+        ["DOTNET_TieredPGO"] = "0", ["DOTNET_TC_CallCountThreshold"] = "ffff", ["DOTNET_gcServer"] = "0", ["DOTNET_gcConcurrent"] = "0",
+    };
+
+    private readonly Scratch scratch = new();
+    private readonly StringBuilder earlier = new();
+    private readonly int port = FreePorts.Next();
+    private RunningCommand? running;
+
+    public string Name => name;
+
+    public string Data => scratch.Folder;
+
+    public NodeApi Api { get; private set; } = new(FreePorts.Next());
+
+    public string Seed => $"akka.tcp://dcron@127.0.0.1:{port}";
+
+    /// <summary>What the command line shows to it.</summary>
+    public string? Token { get; set; }
+
+    /// <summary>The folder of the release that was started last.</summary>
+    public string? Release { get; private set; }
+
+    public string Log => $"{earlier}{running?.Said}";
+
+    public static Task<string> TodayAsync() => Packed.LayoutAsync("linux-x64");
+
+    private string[] Own =>
+    [
+        $"dcron.node.name={name}", $"dcron.data-dir={Data}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={Api.Port}",
+        "dcron.log.format=text", "dcron.scheduler.partitions=2", .. Patient,
+    ];
+
+    public Command Node(string release, params string[] settings) => store is null
+        ? Dcrond(release, ["--config", Path.Combine(Data, "node.conf")], settings)
+        : Dcrond(release, ["--config", Path.Combine(release, "hocon", store.Config)], [.. Own, .. store.Settings, .. settings]);
+
+    /// <summary>Runs <c>init</c> or <c>join</c>, and returns its output. The node gets its name as the tag <c>name</c>.</summary>
+    public Task<string> SetUpAsync(string release, string[] verb, string[] settings)
+    {
+        string[] etcd = [$"dcron.store.etcd.client-port={FreePorts.Next()}", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
+        return Dcrond(release, [.. verb, "--address", "127.0.0.1"], [.. Own, .. etcd, $"dcron.node.tags.name={name}", .. settings]).OutputAsync();
+    }
+
+    /// <summary>Makes the API client and the command line use HTTPS and this token.</summary>
+    public void Authenticate(string token) => (Token, Api) = (token, Api.Secured(Path.Combine(Data, "trust", "authorities.pem"), token));
+
+    public Task StartAsync(string release, params string[] settings)
+    {
+        (Release, running) = (release, Node(release, settings).Start());
+        return running.SaysAsync("dcron is ready");
+    }
+
+    public async Task StopAsync()
+    {
+        var ended = await running!.StopAsync();
+        Assert.True(ended.ExitCode == 0, $"{name} ended with {ended.ExitCode}");
+        earlier.Append(ended.Said);
+        await running.DisposeAsync();
+        running = null;
+    }
+
+    public async Task<Ended> DcronAsync(params string[] arguments)
+    {
+        var variables = new Dictionary<string, string?> { ["DCRON_ENDPOINT"] = Api.Url, ["DCRON_TOKEN"] = Token, ["XDG_CONFIG_HOME"] = Data };
+        return await new Command(Path.Combine(await TodayAsync(), "dcron"), [.. arguments, "--timeout", "2m"]) { Variables = variables }.RunAsync();
+    }
+
+    /// <summary>What the command line prints. It has to succeed.</summary>
+    public async Task<string> DoAsync(params string[] arguments)
+    {
+        var ended = await DcronAsync(arguments);
+        Assert.True(ended.ExitCode == 0, $"dcron {string.Join(' ', arguments)}: {ended.Said}");
+        return ended.Output;
+    }
+
+    public Task DoctorSaysAsync(params string[] all) =>
+        Until.SeenAsync($"doctor to say {string.Join(" and ", all)}", () => DcronAsync("doctor"), doctor => all.All(doctor.Said.Contains));
+
+    /// <summary>For what may be repeated, as it has to be where it meets a takeover.</summary>
+    public Task<string> SendAsync(HttpMethod method, string path, string? json = null) =>
+        Until.SeenAsync($"{name} to answer {method} {path}", () => Api.SendAsync(method, path, json), _ => true);
+
+    public async ValueTask DisposeAsync()
+    {
+        TestContext.Current.TestOutputHelper?.WriteLine($"---- {name}\n{Log}");
+        if (running is not null) await running.DisposeAsync();
+        scratch.Dispose();
+    }
+
+    // Init writes a context for the command line, which must not reach the home folder.
+    private Command Dcrond(string release, string[] arguments, string[] settings) =>
+        new(Path.Combine(release, "dcrond"), [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })])
+        {
+            Variables = new(Thrifty) { ["XDG_CONFIG_HOME"] = Data },
+        };
+}

@@ -1,0 +1,19 @@
+namespace Dcron.SystemTests.Packages.Upgrades;
+
+public sealed class NewerDataSpec
+{
+    [Fact]
+    public async Task A_data_folder_of_a_newer_release_is_refused_and_left_as_it_is()
+    {
+        await using var store = await Store.StartAsync(Store.Sqlite);
+        await using var machine = new Machine("a", store);
+        var files = new Dictionary<string, string> { ["format"] = "2\n", ["a.starts"] = "a line of tomorrow\n" };
+        foreach (var (name, text) in files) File.WriteAllText(Path.Combine(machine.Data, name), text);
+
+        var ended = await machine.Node(await Machine.TodayAsync()).RunAsync();
+
+        Assert.Equal(73, ended.ExitCode);
+        Assert.Contains("has format 2, written by a newer dcrond", ended.Said);
+        Assert.Equal(files, Directory.GetFileSystemEntries(machine.Data).ToDictionary(path => Path.GetFileName(path), File.ReadAllText));
+    }
+}

@@ -1,0 +1,45 @@
+using Dcron.Testing.Processes;
+
+namespace Dcron.SystemTests.Packages.Upgrades;
+
+/// <summary>The node of an earlier release, built from the repository's history and kept under artifacts/releases.</summary>
+internal sealed class OldRelease
+{
+    private readonly Lazy<Task<string?>> built;
+
+    private OldRelease(string version, string commit) => (Version, Commit, built) = (version, commit, new(BuildAsync));
+
+    public static OldRelease First { get; } = new("0.1.0", "25e219a");
+
+    public static OldRelease Second { get; } = new("0.2.0", "f73aca43");
+
+    public string Version { get; }
+
+    private string Commit { get; }
+
+    /// <summary>Holds dcrond, which needs the machine's runtime. Skips the test where it cannot be had.</summary>
+    public async Task<string> FolderAsync()
+    {
+        var folder = await built.Value;
+        Assert.SkipWhen(folder is null, $"This clone lacks commit {Commit}, from which release {Version} is built. 'git fetch --unshallow' gets it.");
+        return folder!;
+    }
+
+    private async Task<string?> BuildAsync()
+    {
+        var kept = Repository.PathOf($"artifacts/releases/{Commit}/dcrond");
+        if (Directory.Exists(kept)) return kept;
+        if ((await new Command("sh", "-c", $"git cat-file -e '{Commit}^{{commit}}'").RunAsync()).ExitCode != 0) return null;
+
+        using var source = new Scratch();
+        await new Command("git", "archive", "--output", source.PathOf("source.tar"), Commit).OutputAsync();
+        await new Command("tar", "-xf", "source.tar") { Folder = source.Folder }.OutputAsync();
+        var publish = new Command(
+            "dotnet", "publish", "src/Dcron.Node", "--configuration", "Release", "--output", kept + ".part", "--verbosity", "quiet", "-m:1",
+            "-p:RunAnalyzers=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false");
+        await (publish with { Folder = source.Folder, Patience = TimeSpan.FromMinutes(20) }).OutputAsync();
+        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published) Suite.Precompiled.CopyInto(kept + ".part", published);
+        Directory.Move(kept + ".part", kept);
+        return kept;
+    }
+}

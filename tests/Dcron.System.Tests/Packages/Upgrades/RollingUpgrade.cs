@@ -1,0 +1,120 @@
+namespace Dcron.SystemTests.Packages.Upgrades;
+
+public sealed class RollingUpgradeOnEtcdSpec() : RollingUpgrade(Store.Etcd, withExecutor: true);
+
+public sealed class RollingUpgradeOnPostgreSqlSpec() : RollingUpgrade(Store.PostgreSql, withExecutor: false);
+
+/// <summary>A running cluster of the first release, with jobs due every second. One story, since each start of a node costs seconds.</summary>
+public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLifetime
+{
+    // So that today's nodes would pack the history as soon as they may.
+    private const string Packs = "dcron.history.pack-above=0";
+
+    // A web server is much of what a start costs.
+    private const string NoApi = "akka.cluster.roles=scheduler,executor";
+
+    private readonly Ticks ticks = new();
+    private Store store = null!;
+    private Machine a = null!, b = null!, c = null!, worker = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        store = await Store.StartAsync(kind);
+        (a, b, c, worker) = (new("a", store), new("b", store), new("c", store), new("worker", store));
+    }
+
+    [Fact]
+    public async Task Goes_up_back_and_up_again_node_by_node_and_no_second_is_lost_or_doubled()
+    {
+        var (old, today) = (await OldRelease.First.FolderAsync(), await Machine.TodayAsync());
+        await StartAsync(a, old, $"akka.cluster.seed-nodes={a.Seed}");
+        await PutJobsAsync();
+        await Task.WhenAll(StartAsync(b, old, NoApi), StartAsync(c, old, NoApi));
+
+        // A node with nothing armed stops at once, even while its first order is being written. That attempt is Lost if the node is gone first.
+        await Task.WhenAll(ticks.RunsAsync(null, b), ticks.RunsAsync(null, c));
+        var from = Ticks.Now + 1;
+
+        // An executor of today finds nobody who takes its link, and works as a member.
+        if (withExecutor)
+        {
+            await StartAsync(worker, today, "akka.cluster.roles=executor");
+            await ticks.RunsAsync(null, worker);
+        }
+
+        await ReplaceAsync(c, today, Packs, "dcron.cluster.keep-way-back=on");
+        await c.DoctorSaysAsync($"{OldRelease.First.Version} on a, b", "Storage format 1", "format 2 is held back by");
+        Assert.Contains("Finish the upgrade first", (await c.DcronAsync("backup", "create", "-")).Errors);
+        await ReplaceAsync(b, today, Packs, NoApi);
+        await ReplaceAsync(a, today, Packs);
+        await Until.SeenAsync("a list of members in the store", () => a.Api.GetAsync("/api/cluster"), cluster => cluster["membership"] is not null);
+        await WriteMuchAsync(a, scheduler: c);
+        await a.DoctorSaysAsync(Machine.AllUpgraded, "Storage format 1", "format 2 is held back by c");
+
+        // Without c nothing but the old members keeps b from writing what they could not read.
+        await ReplaceAsync(a, old);
+        await ReplaceAsync(c, old, NoApi);
+        await WriteMuchAsync(a, scheduler: b);
+        await ReplaceAsync(b, old, NoApi);
+        await WriteMuchAsync(a, scheduler: a);
+
+        // The list that nobody has kept meanwhile must not make it begin a second cluster.
+        await ReplaceAsync(c, today);
+        await ticks.StopAsync(b, a, c);
+        await ticks.StopAsync(a, a, c);
+        await SeesAsync(c, schedulers: 1);
+        await WriteMuchAsync(c, scheduler: c);
+        await c.DoctorSaysAsync("Storage format 2");
+        var refused = await a.Node(old, $"akka.cluster.seed-nodes={c.Seed}").RunAsync();
+        Assert.Equal(73, refused.ExitCode);
+        Assert.Contains("made by a newer dcrond", refused.Said);
+
+        var through = Ticks.Now + 4;
+        foreach (var job in Ticks.Jobs) await ticks.AssertWholeAsync(job, from, through);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var machine in (Machine[])[worker, a, b, c]) await machine.DisposeAsync();
+        await store.DisposeAsync();
+        ticks.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private Task SeesAsync(Machine machine, int schedulers) => Until.SeenAsync(
+        $"{machine.Name} to see {schedulers} scheduler nodes, all up", () => machine.Api.GetAsync("/api/nodes"),
+        seen => seen["items"]!.AsArray().Select(node => (string?)node!["status"]).SequenceEqual(Enumerable.Repeat("up", schedulers + (withExecutor ? 1 : 0))));
+
+    // To pause 500 jobs is a journal entry in each partition that is large enough to be compressed.
+    private static async Task WriteMuchAsync(Machine asked, Machine scheduler)
+    {
+        await asked.Api.ReadyAsync();
+        await Until.SeenAsync(
+            $"{scheduler.Name} to schedule", () => asked.Api.GetAsync("/api/cluster"), cluster => (string?)cluster["scheduler"]!["node"] == scheduler.Name);
+        await asked.SendAsync(HttpMethod.Post, "/api/pauses", $$"""{"label": "kind=idle", "reason": "{{Guid.NewGuid()}}"}""");
+    }
+
+    private async Task PutJobsAsync()
+    {
+        await ticks.PutJobsAsync(a);
+        var idle = Enumerable.Range(0, 500).Select(
+            i => $$$"""{"name": "idle-{{{i}}}", "labels": {"kind": "idle"}, "schedule": "@manually", "work": {"kind": "noop"}}""");
+        await a.SendAsync(HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
+    }
+
+    // Little is armed ahead, so that each scheduler has to plan; snapshots are frequent, so that each release reads the other's.
+    private Task StartAsync(Machine machine, string release, params string[] settings) => machine.StartAsync(
+        release,
+        [
+            $"akka.cluster.seed-nodes={string.Join(',', ((Machine[])[a, b, c]).Where(other => other != machine).Select(other => other.Seed))}",
+            "dcron.scheduler.arm-ahead=3s", "dcron.scheduler.snapshot-after-events=1000", .. settings,
+        ]);
+
+    private async Task ReplaceAsync(Machine machine, string release, params string[] settings)
+    {
+        await ticks.StopAsync(machine, a, b, c);
+        await StartAsync(machine, release, settings);
+        await ticks.ResumeAsync(machine, a);
+        await SeesAsync(a, schedulers: 3);
+    }
+}

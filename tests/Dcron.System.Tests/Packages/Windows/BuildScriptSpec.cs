@@ -1,0 +1,77 @@
+using System.Runtime.Versioning;
+using Dcron.Testing.Processes;
+
+namespace Dcron.SystemTests.Packages.Windows;
+
+/// <summary>PowerShell runs build.ps1 and bash runs build.sh, in a folder where dotnet only notes how it is called. Both have to do the same.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class BuildScriptSpec : IDisposable
+{
+    private const string Noting = """
+        #!/bin/sh
+        echo "${0##*/} $(printf '[%s]' "$@") in $(pwd) with $(env | grep -E '^(DOTNET|DCRON|CsCheck|AKKA)_' | sort | xargs)" >>"$NOTES"
+        exit $FAIL_WITH
+        """;
+
+    private readonly Scratch scratch = new();
+
+    public void Dispose() => scratch.Dispose();
+
+    [Fact]
+    public async Task Does_for_every_verb_what_build_sh_does_also_when_dotnet_fails()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "some verbs are of Linux");
+        Prepare();
+        var usage = await new Command("bash", "build.sh", "help").OutputAsync();
+        var verbs = usage.Split('\n').Where(line => line is [' ', ' ', not ' ', ..]).Select(line => line.Split(' ')[2]);
+        string[] lines =
+        [
+            .. verbs, "run -c 'my node.conf' -v", "test Core Node", "test all", "test release", "test vm", "test platforms", "test cron",
+            "explore 7", "bench peers", "pack win-x64",
+            "help", "nonsense", "",
+        ];
+        var calls = (from code in new[] { 0, 3 } from line in lines select (Code: code, Line: line)).ToList();
+
+        // In one session, as a person works: a verb that left a variable behind would show in the next.
+        var ofBash = await NotesAsync("bash", calls.Select(c => $"FAIL_WITH={c.Code} clone/build.sh {c.Line}; echo \"{c.Line}: $?\" >>$NOTES"));
+        var ofPowerShell = await NotesAsync(
+            PowerShell.Here, calls.Select(c => $"$env:FAIL_WITH = {c.Code}; clone/build.ps1 {c.Line}; \"{c.Line}: $LASTEXITCODE\" >>$env:NOTES"));
+
+        Assert.Superset(new HashSet<string> { "ci: 0", "ci: 1", "test all: 0", "test vm: 3", "publish: 0", "publish: 3", "nonsense: 64" }, ofBash.ToHashSet());
+        foreach (var (bash, powerShell) in ofBash.Zip(ofPowerShell)) Assert.True(bash == powerShell, $"build.sh:  {bash}\nbuild.ps1: {powerShell}");
+        Assert.Equal(ofBash.Length, ofPowerShell.Length);
+    }
+
+    private void Prepare()
+    {
+        foreach (var script in new[] { "build.sh", "build.ps1" }) Write(script, File.ReadAllText(Repository.PathOf(script)));
+        Write("packaging/test-deps.sh", "");
+        string[] programs =
+        [
+            "bin/dotnet", "tests/vm/run.sh", "tests/platforms/run.sh", "tests/cron/run.sh", "artifacts/dcrond/dcrond", "artifacts/dcron/dcron",
+            "tests/Dcron.Chaos/bin/Release/net10.0/Dcron.Chaos",
+        ];
+        foreach (var program in programs) Write(program, Noting);
+    }
+
+    private void Write(string name, string text)
+    {
+        var file = scratch.PathOf($"clone/{name}");
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(file, text);
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
+
+    private async Task<string[]> NotesAsync(string shell, IEnumerable<string> lines)
+    {
+        var (notes, variables) = (scratch.PathOf(Path.GetFileName(shell)), PowerShell.Quiet);
+        // What the script that runs these tests has set would hide that one of the two does not set it.
+        foreach (var name in Environment.GetEnvironmentVariables().Keys.Cast<string>())
+            if (name.Split('_') is ["DCRON", ..] or ["DOTNET", not "ROOT", ..]) variables[name] = null;
+        (variables["NOTES"], variables["HOME"]) = (notes, scratch.Folder);
+        // Not before: PowerShell itself is started by the real one.
+        var path = shell == "bash" ? "PATH=$PWD/clone/bin:$PATH" : "$env:PATH = \"$PWD/clone/bin:$env:PATH\"";
+        await new Command(shell, "-c", string.Join('\n', lines.Prepend(path))) { Folder = scratch.Folder, Variables = variables }.OutputAsync();
+        return await File.ReadAllLinesAsync(notes);
+    }
+}

@@ -1,0 +1,31 @@
+namespace Dcron.SystemTests.Packages.Windows;
+
+/// <summary>The PowerShell that <c>./build.sh deps</c> has fetched. Its package has the one for Windows, too.</summary>
+internal static class PowerShell
+{
+    private static readonly string Folder = TestCache.PathOf("powershell");
+
+    public static string Here => Path.Combine(Folder, "pwsh");
+
+    /// <summary>It is to call nobody.</summary>
+    public static Dictionary<string, string?> Quiet => new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
+
+    /// <summary>The package has no runtime, so it gets that of Dcron.</summary>
+    /// <returns>The variables by which a job finds it.</returns>
+    public static Dictionary<string, string?> Install(Wine wine, string to)
+    {
+        var own = Path.GetDirectoryName(Directory.GetFiles(Folder, "pwsh.exe", SearchOption.AllDirectories).Single())!;
+        var (dcron, folder) = (wine.PathOf(Wine.Programs), Directory.CreateDirectory(wine.PathOf(to)).FullName);
+        string[] sources =
+        [
+            $"{own}/runtimes/win-x64/native", $"{own}/runtimes/win-x64/lib/netstandard1.6", $"{own}/runtimes/win/lib/net10.0", own, dcron,
+            // What it expects of the runtime for desktops.
+            $"{own}/../unix/runtimes/win/lib/net10.0", $"{own}/../unix",
+        ];
+        foreach (var file in sources.SelectMany(Directory.GetFileSystemEntries).DistinctBy(Path.GetFileName).Where(file => Path.GetExtension(file) != ".json"))
+            File.CreateSymbolicLink(Path.Combine(folder, Path.GetFileName(file)), file);
+        File.Copy(Path.Combine(dcron, "dcron.runtimeconfig.json"), Path.Combine(folder, "pwsh.runtimeconfig.json"));
+        File.Copy($"{dcron}/hostfxr.dll", $"{Directory.CreateDirectory($"{folder}/host/fxr/10.0.0").FullName}/hostfxr.dll");
+        return new(Quiet) { ["Path"] = to, ["DOTNET_ROOT_X64"] = to };
+    }
+}

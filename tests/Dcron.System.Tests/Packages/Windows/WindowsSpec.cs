@@ -1,0 +1,60 @@
+using System.Text;
+
+namespace Dcron.SystemTests.Packages.Windows;
+
+/// <summary>The programs for win-x64 under wine. One class with one node, since a start there is dear.</summary>
+public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
+{
+    private readonly WindowsNode node;
+
+    public WindowsSpec(WindowsNode node)
+    {
+        Assert.SkipUnless(Wine.CanRun, "wine runs programs for x64 on Linux for x64");
+        this.node = node;
+    }
+
+    [Fact]
+    public async Task Starts_with_its_data_where_it_is_told_and_serves_the_files_of_its_UI()
+    {
+        Assert.Contains(@"C:\\Büro Nord\\Daten für Dcron", node.InConsole!.Said);
+        Assert.Contains(":root", await node.Api.SendAsync(HttpMethod.Get, "/ui.css"));
+    }
+
+    [Theory]
+    [InlineData("Europe/Berlin", "2027-03-27T11:00:00Z", "2027-03-28T10:00:00Z")]
+    [InlineData("Asia/Kathmandu", "2027-03-27T06:15:00Z", "2027-03-28T06:15:00Z")]
+    [InlineData("Antarctica/Troll", "2027-03-27T12:00:00Z", "2027-03-28T10:00:00Z")]
+    public async Task Knows_the_zones_of_IANA(string zone, string first, string second)
+    {
+        var due = await node.Api.GetAsync($"/api/schedule/preview?schedule=0+12+*+*+*&timezone={zone}&from=2027-03-27T00:00:00Z");
+
+        Assert.Matches($"{first}.*{second}", due["items"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Tells_a_day_by_the_clocks_of_a_zone()
+    {
+        var day = await node.Api.GetAsync("/api/night?when=2025-03-30&timezone=Europe/Berlin");
+
+        Assert.Equal(("2025-03-29T23:00:00Z", "2025-03-30T22:00:00Z"), ((string?)day["from"], (string?)day["to"]));
+    }
+
+    [Fact]
+    public async Task Has_a_command_line_that_imports_in_the_zone_of_the_machine_edits_and_runs()
+    {
+        // As the > of Windows PowerShell writes it.
+        File.WriteAllText(node.Wine.PathOf($@"{Wine.Home}\crontab.txt"), "0 3 1 1 * echo Grüße\r\n", Encoding.Unicode);
+        await node.Dcron("crontab", "import", @".\crontab.txt").OutputAsync();
+        var job = (await node.Api.GetAsync("/api/jobs"))["items"]!.AsArray().Single(job => (string?)job!["schedule"] == "0 3 1 1 *")!;
+        var name = (string)job["name"]!;
+        Assert.Equal("America/New_York", (string?)job["timezone"]);
+
+        node.Write("my editor.cmd", "@echo description: edited>>%1\n");
+        var edit = node.Dcron("job", "edit", name);
+        edit.Variables["VISUAL"] = "\"my editor.cmd\"";
+        await edit.OutputAsync();
+
+        Assert.Equal("edited", (string?)(await node.Api.GetAsync($"/api/jobs/{name}"))["description"]);
+        Assert.Contains("Grüße", await node.Dcron("job", "run", name, "--follow").OutputAsync());
+    }
+}

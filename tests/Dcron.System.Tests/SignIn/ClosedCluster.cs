@@ -1,0 +1,173 @@
+using System.Collections;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Actors.Access;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Access;
+using Dcron.Core.Trust;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hosting;
+using Dcron.Node.Setup;
+using Dcron.SystemTests.Ui;
+using Dcron.Testing.Servers;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.SignIn;
+
+[CollectionDefinition(ClosedCluster.Name)]
+public sealed class ClosedCollection : ICollectionFixture<ClosedCluster>;
+
+/// <summary>
+/// Two nodes of init and join inside this process, the second with the role api alone and as behind a proxy, and every way to sign in.
+/// The teams web and db each have a job that has failed and one that was deleted.
+/// </summary>
+public sealed class ClosedCluster : IAsyncLifetime
+{
+    public const string Name = "Sign-in";
+
+    private readonly List<IHost> hosts = [];
+    private X509Certificate2 authority = null!;
+    private UiBrowser? browser;
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-sign-in-").FullName;
+
+    public OpenIddictServer Provider { get; } = new(FreePorts.Next(1)[0]);
+
+    public PeopleAuthority People { get; } = new();
+
+    public string First => $"https://{Config(0).Http}";
+
+    public string Second => $"https://{Config(1).Http}";
+
+    public string AdminToken { get; private set; } = "";
+
+    public Visitor Admin { get; private set; } = null!;
+
+    /// <summary>The execution of each team, fit for an address.</summary>
+    public Dictionary<string, string> Runs { get; } = [];
+
+    private string Ways => $$"""
+        dcron.log.level = error
+        dcron.executor.allow.users = ["*"]
+        dcron.auth.oidc {
+          issuer = "{{Provider.Issuer}}"
+          title = "Example SSO"
+          client-id = {{OpenIddictServer.Client}}
+          client-secret = {{OpenIddictServer.Secret}}
+          roles { cron-admins = administrator, "/teams/web" = "editor team=web", staff = viewer }
+          machines { audience = {{OpenIddictServer.Audience}}, roles { pipeline = "operator team=web" } }
+        }
+        dcron.auth.certificates { authority = "{{Folder}}/people.pem", revoked = ["01:7a"], roles { "OU=web" = "operator team=web" } }
+        """;
+
+    public async ValueTask InitializeAsync()
+    {
+        await Provider.StartAsync();
+        await File.WriteAllTextAsync($"{Folder}/people.pem", People.Chain);
+        await File.WriteAllTextAsync($"{Folder}/ways.conf", Ways);
+        var init = Call("first");
+        await InitVerb.RunAsync(init, null, CancellationToken.None);
+        AdminToken = init.Out.ToString()!.Split().First(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
+        await StartAsync("first");
+        Admin = Visitor(bearer: AdminToken);
+        Admin.Origin = null;
+        var invited = await CliRun.OfAsync(
+            ["node", "invite", "--roles", "api"], "", First, at => CliRun.With(("DCRON_TOKEN", AdminToken))(at) with { Clock = TimeProvider.System });
+        await JoinAsync("second", invited.Out);
+        await StartAsync("second", "dcron.http.public-url=https://proxy.example/cron");
+        await PutJobsAsync("web", "web-shop");
+        await PutJobsAsync("db", "db-payroll");
+    }
+
+    public Visitor Visitor(X509Certificate2? certificate = null, string? bearer = null) => new(First, authority, certificate) { Bearer = bearer };
+
+    public async Task<string> TokenAsync(string name, string role, string? team = null) =>
+        (await SendAsync(HttpMethod.Post, "/api/tokens", new { name, role, labels = team is null ? new object() : new { team } }))["token"];
+
+    /// <param name="line">Of an invitation.</param>
+    public Task JoinAsync(string name, string line) => JoinVerb.RunAsync(Call(name), line.Split()[2], line.Split()[3], false, CancellationToken.None);
+
+    /// <summary>Tells the first node that the sessions of that name end in a moment: its clock cannot be set.</summary>
+    public void Expire(string name)
+    {
+        var (copy, soon) = (hosts[0].Services.GetRequiredService<TokenCopy>(), TimeProvider.System.GetUtcNow().AddMilliseconds(200));
+        var all = new TokenEntry([.. copy.Book.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)], []);
+        copy.Take(new TokensUpdate(copy.Report().Version, all, copy.SharedKey));
+    }
+
+    public Task UntilAuditedAsync(string query) =>
+        Until.TrueAsync($"the audit has {query}", async () => (await Admin.GetAsync("/api/audit?" + query)).Is(200)["items"] != "[]");
+
+    /// <summary>An empty page of a browser that knows the first node's key.</summary>
+    public async Task<UiPage> OpenAsync()
+    {
+        var key = SHA256.HashData(Config(0).Trust!.Certificate.PublicKey.ExportSubjectPublicKeyInfo());
+        browser ??= await UiBrowser.StartAsync($"--ignore-certificate-errors-spki-list={Convert.ToBase64String(key)}");
+        return await browser.OpenAsync(First + "/", () => "");
+    }
+
+    public async Task<UiPage> OpenAsync(string address, string token)
+    {
+        var page = await OpenAsync();
+        await SignInAsync(page, token);
+        await page.GoAsync(address);
+        return page;
+    }
+
+    /// <summary>Gives the browser the cookie of a new session.</summary>
+    public async Task SignInAsync(UiPage page, string token)
+    {
+        using var visitor = Visitor();
+        (await visitor.SignInAsync(token)).Is(302);
+        await page.Page.Context.AddCookiesAsync(visitor.Cookies.GetAllCookies().Select(one => new Cookie { Name = one.Name, Value = one.Value, Url = First }));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (browser is not null) await browser.DisposeAsync();
+        Admin?.Dispose();
+        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
+        hosts.ForEach(host => host.Dispose());
+        await Provider.DisposeAsync();
+        Directory.Delete(Folder, recursive: true);
+    }
+
+    private NodeConfig Config(int node) => hosts[node].Services.GetRequiredService<NodeConfig>();
+
+    private SetupCall Call(string name)
+    {
+        var ports = FreePorts.Next(2);
+        string[] settings =
+            [$"dcron.node.name={name}", $"dcron.data-dir={Folder}/{name}", $"akka.remote.dot-netty.tcp.port={ports[0]}", $"dcron.http.port={ports[1]}"];
+        return new SetupCall([], settings, ["127.0.0.1"], new Hashtable(), new StringWriter(), TimeProvider.System);
+    }
+
+    private async Task StartAsync(string name, params string[] settings)
+    {
+        var config = NodeConfig.Load([$"{Folder}/{name}/node.conf", $"{Folder}/ways.conf"], settings, new Hashtable());
+        authority = Pem.Certificates(config.Trust!.Present.Cluster.Authority)[0];
+        hosts.Add(await InProcessNode.StartAsync(config));
+        using var admin = Visitor(bearer: AdminToken);
+        await Until.TrueAsync($"{name} answers", async () => (await admin.GetAsync($"https://{config.Http}/api/jobs")).Status == 200);
+    }
+
+    private async Task PutJobsAsync(string team, string name)
+    {
+        var work = new { kind = "shell", command = $"printf '%s-output' {team}; false", environment = new { colour = $"{team}-value" } };
+        foreach (var each in new[] { name, $"{team}-old" })
+            await SendAsync(HttpMethod.Put, $"/api/jobs/{each}", new { schedule = "30 3 * * *", labels = new { team }, work });
+        await Admin.SendAsync(HttpMethod.Delete, $"/api/jobs/{team}-old");
+        Runs[team] = (await SendAsync(HttpMethod.Post, $"/api/jobs/{name}/run", new { })).Location.Split('/')[^1];
+        await Until.TrueAsync($"{name} has failed", async () => (await Admin.GetAsync($"/api/executions/{Runs[team]}"))["outcome"] == "Failed");
+    }
+
+    private async Task<Visitor.Answer> SendAsync(HttpMethod method, string path, object body)
+    {
+        var answer = await Admin.SendAsync(method, path, JsonContent.Create(body));
+        Assert.True(answer.Status < 300, $"{method} {path}: {answer.Text}");
+        return answer;
+    }
+}

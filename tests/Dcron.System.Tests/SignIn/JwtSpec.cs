@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Dcron.SystemTests.SignIn;
+
+[Collection(ClosedCluster.Name)]
+public sealed class JwtSpec(ClosedCluster cluster)
+{
+    private static readonly JsonWebTokenHandler Jwts = new() { SetDefaultTimesOnTokenCreation = false };
+
+    [Fact]
+    public async Task A_machine_has_the_role_and_the_labels_of_its_client()
+    {
+        using var machine = cluster.Visitor(bearer: await cluster.Provider.AccessTokenAsync("pipeline"));
+
+        Assert.Equal("machine pipeline operator team=web", await machine.WhoAsync(cluster.Second));
+        (await machine.PostAsync("/api/jobs/web-shop/resume")).Is(200);
+        (await machine.PostAsync("/api/jobs/db-payroll/resume")).Is(404);
+    }
+
+    [Theory]
+    [InlineData("aud", OpenIddictServer.Client, "wrong audience")]
+    [InlineData("aud", null, "wrong audience")]
+    [InlineData("iss", "https://other.example/", "has the issuer 'https://other.example/'")]
+    [InlineData("sub", "cron-admins", "has no role in this cluster")]
+    [InlineData("sub", null, "has no subject")]
+    [InlineData("exp", null, "has no lifetime")]
+    [InlineData("exp", -1, "expired at")]
+    [InlineData("exp", 86_400, "the limit is 120 minutes")]
+    [InlineData("nbf", 86_400, "clock skew")]
+    public async Task One_with_a_wrong_claim_is_refused(string claim, object? value, string why)
+    {
+        var claims = Claims();
+        claims[claim] = value is int seconds ? (long)claims["iat"]! + seconds : (JsonNode?)(string?)value;
+        if (value is null) claims.Remove(claim);
+
+        await RefusedAsync(Signed(claims), why);
+    }
+
+    [Fact]
+    public async Task A_lifetime_of_90_minutes_as_Entra_ID_issues_is_accepted_by_default()
+    {
+        var claims = Claims();
+        claims["exp"] = (long)claims["iat"]! + (90 * 60);
+        using var machine = cluster.Visitor(bearer: Signed(claims));
+
+        Assert.Equal("machine pipeline operator team=web", await machine.WhoAsync());
+    }
+
+    [Fact]
+    public async Task One_that_the_provider_has_not_signed_is_refused()
+    {
+        var publicAsSecret = new SymmetricSecurityKey(cluster.Provider.Key.Rsa.ExportSubjectPublicKeyInfo()) { KeyId = cluster.Provider.Key.KeyId };
+        var unsigned = Jwts.CreateToken(Claims().ToJsonString());
+        var parts = Signed([]).Split('.');
+
+        await RefusedAsync(unsigned, "not signed by this cluster");
+        await RefusedAsync($"{parts[0]}.{unsigned.Split('.')[1]}.{parts[2]}", "not signed by this cluster");
+        await RefusedAsync(Jwts.CreateToken(Claims().ToJsonString(), new SigningCredentials(publicAsSecret, "HS256")), "not signed by this cluster");
+        await RefusedAsync(Signed(Claims())[..80], "cannot be read");
+    }
+
+    private async Task RefusedAsync(string jwt, string why)
+    {
+        using var machine = cluster.Visitor(bearer: jwt);
+        (await machine.GetAsync("/api/whoami")).Is(401, why);
+    }
+
+    private string Signed(JsonObject claims) => Jwts.CreateToken(claims.ToJsonString(), new SigningCredentials(cluster.Provider.Key, "RS256"));
+
+    private JsonObject Claims()
+    {
+        var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
+        return new() { ["iss"] = cluster.Provider.Issuer, ["aud"] = OpenIddictServer.Audience, ["sub"] = "pipeline", ["iat"] = now, ["exp"] = now + 600 };
+    }
+}

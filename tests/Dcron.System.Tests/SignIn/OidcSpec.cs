@@ -1,0 +1,95 @@
+using System.Web;
+using Dcron.Api.SignIn;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Dcron.SystemTests.SignIn;
+
+[Collection(ClosedCluster.Name)]
+public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
+{
+    private readonly Visitor visitor = cluster.Visitor();
+
+    [Fact]
+    public async Task A_sign_in_that_one_node_has_begun_is_finished_by_another()
+    {
+        var asked = (await visitor.GetAsync("/sign-in/oidc?to=/nodes")).Is(302).Location;
+        Assert.Equal(("code", "S256"), (Part(asked, "response_type"), Part(asked, "code_challenge_method")));
+        var back = (await visitor.GetAsync(asked + "&person=ada")).Is(302).Location;
+
+        Assert.Equal("/cron/nodes", (await visitor.GetAsync(cluster.Second + new Uri(back).PathAndQuery)).Is(302).Location);
+        Assert.Equal("person ada administrator", await visitor.WhoAsync(cluster.Second + "/cron"));
+    }
+
+    [Fact]
+    public async Task Behind_a_proxy_addresses_and_cookies_are_those_of_the_public_url()
+    {
+        Assert.Equal("/cron/sign-in?to=%2Fjobs", (await visitor.GetAsync(cluster.Second + "/cron/jobs")).Location);
+        var asked = (await visitor.GetAsync(cluster.Second + "/sign-in/oidc")).Location;
+        Assert.Equal("https://proxy.example/cron/sign-in/callback", Part(asked, "redirect_uri"));
+        var back = cluster.Second + new Uri((await visitor.GetAsync(asked + "&person=ada")).Location).PathAndQuery;
+
+        Assert.Equal("/cron/", (await visitor.GetAsync(back)).Is(302).Location);
+        Assert.Equal("/cron", visitor.Cookies.GetAllCookies().Single().Path);
+        (await visitor.GetAsync(back)).Is(403, "Sign in again");
+        visitor.Origin = "https://proxy.example";
+        Assert.Equal("/cron/sign-in?session=left", (await visitor.PostAsync(cluster.Second + "/cron/sign-out")).Location);
+    }
+
+    [Fact]
+    public async Task Of_several_roles_a_person_chooses_one_that_is_theirs()
+    {
+        (await visitor.GetAsync(await WayBackAsync(visitor, "bo", "?group=cron-admins"))).Is(200, "Editor of jobs with team=web").Is(200, "Viewer");
+        (await visitor.GetAsync("/api/whoami")).Is(401);
+
+        await visitor.GetAsync(await WayBackAsync(visitor, "bo", "?group=/teams/web"));
+        Assert.Equal("person bo editor team=web", await visitor.WhoAsync());
+    }
+
+    [Fact]
+    public async Task Groups_that_the_ID_token_lacks_are_taken_from_the_user_info()
+    {
+        await visitor.GetAsync(await WayBackAsync(visitor, "di"));
+
+        Assert.Equal("person di viewer", await visitor.WhoAsync());
+    }
+
+    [Theory]
+    [InlineData("cy", "'cy' has no role in this cluster: the claim 'groups' contains only guests")]
+    [InlineData("stranger", "Example SSO denied access")]
+    public async Task Who_is_refused_is_told_why(string person, string why)
+    {
+        (await visitor.GetAsync(await WayBackAsync(visitor, person))).Is(403, why);
+        (await visitor.GetAsync("/api/whoami")).Is(401);
+    }
+
+    [Fact]
+    public async Task An_answer_counts_only_whole_and_in_the_browser_that_has_asked()
+    {
+        using var other = cluster.Visitor();
+        var (mine, theirs) = (await WayBackAsync(visitor, "di"), await WayBackAsync(other, "ada"));
+
+        (await visitor.GetAsync(theirs)).Is(403, "started in another browser");
+        (await visitor.GetAsync("/sign-in/callback")).Is(403);
+        (await visitor.GetAsync(mine.Replace("state=", "state=AAAA"))).Is(403);
+        (await visitor.GetAsync(mine.Replace(Part(mine, "code"), Part(theirs, "code")))).Is(403, "Sign-in with Example SSO failed");
+        (await visitor.GetAsync("/api/whoami")).Is(401);
+    }
+
+    [Theory]
+    [InlineData("http://localhost:PORT/no-such-realm", "cannot reach the identity provider")]
+    [InlineData("http://127.0.0.1:PORT", "reports its issuer as 'http://localhost:")]
+    public async Task A_wrong_issuer_is_told(string issuer, string why)
+    {
+        var address = new Uri(issuer.Replace("PORT", $"{new Uri(cluster.Provider.Issuer).Port}"));
+        using var provider = new OidcProvider(address, TimeProvider.System, NullLogger<OidcProvider>.Instance);
+
+        Assert.Contains(why, await provider.ProblemAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+    }
+
+    public void Dispose() => visitor.Dispose();
+
+    private static string Part(string address, string name) => HttpUtility.ParseQueryString(new Uri(address).Query)[name]!;
+
+    private static async Task<string> WayBackAsync(Visitor of, string person, string query = "") =>
+        (await of.GetAsync($"{(await of.GetAsync("/sign-in/oidc" + query)).Is(302).Location}&person={person}")).Is(302).Location;
+}

@@ -1,0 +1,79 @@
+using Dcron.Core.Trust;
+
+namespace Dcron.SystemTests.SignIn;
+
+/// <summary>Signing in with a token, the cookie that comes of it, and signing out.</summary>
+[Collection(ClosedCluster.Name)]
+public sealed class SessionSpec(ClosedCluster cluster)
+{
+    [Fact]
+    public async Task A_stranger_is_led_to_the_sign_in_and_back_and_is_known_on_every_node_until_the_sign_out()
+    {
+        using var visitor = cluster.Visitor();
+        Assert.Equal("/sign-in?to=%2Fjobs%3Fq%3Dweb", (await visitor.GetAsync("/jobs?q=web")).Location);
+        (await visitor.PostAsync("/_blazor/negotiate")).Is(401);
+
+        var token = await cluster.TokenAsync("led", "operator", "web");
+        var signedIn = await visitor.SignInAsync($" {token}\n", "?to=%2Fjobs%3Fq%3Dweb");
+        Assert.Equal("/jobs?q=web", signedIn.Location);
+        Assert.Matches(@"dcron-session-\w+=dcron_web_\w+; max-age=43\d\d\d; path=/; secure; samesite=lax; httponly", signedIn.Headers);
+        Assert.Equal("token led operator team=web", await visitor.WhoAsync(cluster.Second));
+
+        using var copy = cluster.Visitor(bearer: visitor.Cookies.GetAllCookies().Single().Value);
+        (await copy.SignInAsync(copy.Bearer!)).Is(403, "not an API token");
+        (await visitor.GetAsync((await visitor.PostAsync("/sign-out")).Location)).Is(200, "You have signed out");
+        Assert.Empty(visitor.Cookies.GetAllCookies());
+        Assert.Contains("was revoked", await copy.WhoAsync(cluster.Second), StringComparison.Ordinal);
+        await cluster.UntilAuditedAsync("who=led&action=session.sign-in&outcome=done");
+        await cluster.UntilAuditedAsync("who=led&action=session.sign-out");
+    }
+
+    [Fact]
+    public async Task The_cookie_changes_nothing_over_the_API_and_nothing_for_another_sites_page()
+    {
+        using var visitor = cluster.Visitor();
+        await visitor.SignInAsync(cluster.AdminToken);
+
+        (await visitor.PostAsync("/api/jobs/web-shop/run")).Is(401);
+        (await visitor.PostAsync("/v1/jobs/web-shop/toggle")).Is(401);
+        (await visitor.PostAsync("/_blazor/negotiate")).Is(200);
+        foreach (var origin in new[] { null, "null", "https://other.example", cluster.Second, cluster.First.Replace("https", "http") })
+        {
+            visitor.Origin = origin;
+            (await visitor.PostAsync("/sign-out")).Is(403);
+            (await visitor.SignInAsync(cluster.AdminToken)).Is(403);
+            Assert.InRange((await visitor.PostAsync("/_blazor/negotiate")).Status, 401, 403);
+        }
+
+        Assert.Equal("token admin administrator", await visitor.WhoAsync());
+    }
+
+    [Fact]
+    public async Task A_sign_in_ends_the_session_before_it_and_leads_to_no_other_site()
+    {
+        using var visitor = cluster.Visitor();
+        await visitor.SignInAsync(cluster.AdminToken);
+        using var before = cluster.Visitor(bearer: visitor.Cookies.GetAllCookies().Single().Value);
+
+        foreach (var to in new[] { "//other.example", "https://other.example", "/\\other.example", "/\t/other.example", "/ä", "" })
+            Assert.Equal("/", (await visitor.SignInAsync(cluster.AdminToken, "?to=" + Uri.EscapeDataString(to))).Location);
+
+        Assert.Contains("was revoked", await before.WhoAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Each_failure_says_why_and_after_ten_their_address_alone_has_to_wait()
+    {
+        using var visitor = cluster.Visitor();
+        using var other = cluster.Visitor();
+
+        (await other.SignInAsync(new string('x', 70_000))).Is(413);
+        (await other.SignInAsync(cluster.AdminToken[..^3])).Is(403, "is truncated");
+        (await other.SignInAsync(Token.New("api", null).Text)).Is(403, "another cluster");
+        for (var i = 0; i < 10; i++) (await visitor.SignInAsync("password")).Is(403, "not a Dcron token");
+
+        Assert.Contains("Retry-After: 60", (await visitor.SignInAsync(cluster.AdminToken)).Is(429, "Wait a minute").Headers, StringComparison.Ordinal);
+        (await other.SignInAsync(cluster.AdminToken)).Is(302);
+        await cluster.UntilAuditedAsync("action=session.sign-in&outcome=denied");
+    }
+}

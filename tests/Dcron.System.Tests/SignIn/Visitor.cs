@@ -1,0 +1,84 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+
+namespace Dcron.SystemTests.SignIn;
+
+/// <summary>Keeps cookies as a browser does, and follows no redirect. Each has a loopback address of its own, since failures are counted by address.</summary>
+public sealed class Visitor : IDisposable
+{
+    private static int count = 1;
+
+    private readonly IPAddress address = new([127, 0, 0, (byte)Interlocked.Increment(ref count)]);
+    private readonly HttpClient http;
+
+    public Visitor(string node, X509Certificate2 authority, X509Certificate2? own)
+    {
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, CookieContainer = Cookies, ConnectCallback = ConnectAsync };
+        handler.SslOptions.ClientCertificates = own is null ? null : [own];
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            CustomTrustStore = { authority },
+        };
+        (http, Origin) = (new HttpClient(handler) { BaseAddress = new Uri(node) }, node);
+    }
+
+    public CookieContainer Cookies { get; } = new();
+
+    /// <summary>The page that its posts are of; null: they name none.</summary>
+    public string? Origin { get; set; }
+
+    public string? Bearer { get; set; }
+
+    public Task<Answer> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
+
+    public Task<Answer> PostAsync(string path) => SendAsync(HttpMethod.Post, path);
+
+    public Task<Answer> SignInAsync(string token, string query = "") =>
+        SendAsync(HttpMethod.Post, "/sign-in" + query, new FormUrlEncodedContent([new("token", token)]));
+
+    /// <summary>Kind, name, role and labels; or the status and why not.</summary>
+    public async Task<string> WhoAsync(string node = "")
+    {
+        var answer = await GetAsync(node + "/api/whoami");
+        if (answer.Status != 200) return $"{answer.Status} {answer["detail"]}";
+        var labels = answer.Json.GetProperty("labels").EnumerateObject().Select(label => $" {label.Name}={label.Value}");
+        return $"{answer["kind"]} {answer["name"]} {answer["role"]}{string.Concat(labels)}";
+    }
+
+    public async Task<Answer> SendAsync(HttpMethod method, string path, HttpContent? body = null)
+    {
+        using var request = new HttpRequestMessage(method, path) { Content = body };
+        if (method != HttpMethod.Get && Origin is not null) request.Headers.Add("Origin", Origin);
+        if (Bearer is not null) request.Headers.Add("Authorization", "Bearer " + Bearer);
+        using var answer = await http.SendAsync(request);
+        var text = WebUtility.HtmlDecode(await answer.Content.ReadAsStringAsync());
+        return new Answer((int)answer.StatusCode, answer.Headers.Location?.OriginalString ?? "", answer.Headers.ToString(), text);
+    }
+
+    public void Dispose() => http.Dispose();
+
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext to, CancellationToken cancel)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        socket.Bind(new IPEndPoint(address, 0));
+        await socket.ConnectAsync(IPAddress.Loopback, to.DnsEndPoint.Port, cancel);
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+
+    public sealed record Answer(int Status, string Location, string Headers, string Text)
+    {
+        public JsonElement Json => JsonElement.Parse(Text);
+
+        public string this[string member] => Json.GetProperty(member).ToString();
+
+        public Answer Is(int status, string saying = "")
+        {
+            Assert.True(Status == status && Text.Contains(saying, StringComparison.Ordinal), $"Not {status} '{saying}', but {Status} {Location}\n{Text}");
+            return this;
+        }
+    }
+}

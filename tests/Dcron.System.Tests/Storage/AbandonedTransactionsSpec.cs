@@ -1,0 +1,68 @@
+using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
+using Dcron.SystemTests.EndToEnd;
+using Npgsql;
+using Serilog.Core;
+
+namespace Dcron.SystemTests.Storage;
+
+public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
+{
+    private const string Journal = "akka.persistence.journal.sql";
+
+    [Fact]
+    public async Task Are_ended_where_they_are_of_a_node_and_in_the_way_of_another()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        var config = ConfigOf(database);
+        var (ofPlugin, ofHistory) = (config.Hocon.GetString($"{Journal}.connection-string"), config.History!.ConnectionString);
+        await using NpgsqlConnection person = new(database), dead = new(ofPlugin), slow = new(ofPlugin), next = new(ofHistory), patient = new(ofHistory);
+        await RunAsync(person, "CREATE TABLE entries (number int PRIMARY KEY)");
+        foreach (var (number, session) in new[] { person, dead, slow }.Index()) await RunAsync(session, $"BEGIN; INSERT INTO entries VALUES ({number})");
+        var behindPerson = RunAsync(patient, "INSERT INTO entries VALUES (0)");
+
+        await using (new AbandonedTransactions(config, Logger.None, silentFor: TimeSpan.Zero)) await RunAsync(next, "INSERT INTO entries VALUES (1)");
+
+        await Assert.ThrowsAnyAsync<NpgsqlException>(() => RunAsync(dead, "COMMIT"));
+        await RunAsync(slow, "COMMIT");
+        Assert.False(behindPerson.IsCompleted);
+        await RunAsync(person, "ROLLBACK");
+        await behindPerson;
+    }
+
+    [Fact]
+    public async Task Hold_up_no_plugin_since_it_makes_only_tables_that_are_missing()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var person = new NpgsqlConnection(database);
+        await RunAsync(person, "CREATE TABLE journal (number int)");
+
+        var told = (await PostgreSqlStart.WithTablesLeftAloneAsync(ConfigOf(database), CancellationToken.None)).Hocon;
+
+        Assert.False(told.GetBoolean($"{Journal}.auto-initialize"));
+        Assert.True(told.GetBoolean("akka.persistence.snapshot-store.sql.auto-initialize"));
+    }
+
+    [Fact]
+    public void Are_known_by_a_name_that_takes_nothing_from_the_connection_string()
+    {
+        var config = ConfigOf("Host=h;Password=ä+<\\&;ApplicationName=dcrond-a");
+
+        var told = new NpgsqlConnectionStringBuilder(config.Hocon.GetString($"{Journal}.connection-string"));
+
+        Assert.Equal(("ä+<\\&", "dcrond-a"), (told.Password, told.ApplicationName));
+    }
+
+    private static StorageOptions ConfigOf(string database)
+    {
+        using var loading = new Loading();
+        return PostgreSqlStart.WithNamedSessions(loading.Config("postgresql.conf").Set($"dcron.postgresql.connection-string={database}").Load().Storage);
+    }
+
+    private static async Task RunAsync(NpgsqlConnection session, string sql)
+    {
+        if (session.State == System.Data.ConnectionState.Closed) await session.OpenAsync();
+        await using var command = new NpgsqlCommand(sql, session) { CommandTimeout = 120 };
+        await command.ExecuteNonQueryAsync();
+    }
+}

@@ -1,0 +1,200 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Core.Primitives;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Testing.Processes;
+using Etcdserverpb;
+
+namespace Dcron.SystemTests.Storage.Managed;
+
+/// <summary>One node and its etcd.</summary>
+public sealed class ManagedEtcdSpec
+{
+    [Fact]
+    public async Task Is_started_again_adopted_renewed_moved_and_brought_back_from_a_snapshot()
+    {
+        await using var node = new StoreNode("a", "dcron.store.etcd.snapshots=2");
+        await node.JoinAsync(null);
+        await node.PutAsync("first");
+        await RefusedAsync(NodeExitCode.Store, "stop it first", () => node.RecoverAsync());
+        await LetsInNobodyElseAsync(node);
+        await StatusWaitsLongerThanANodeAsync(node);
+
+        node.KillEtcd();
+        await node.UntilAsync("it is missed", () => node.Log.Contains("etcd exited", StringComparison.Ordinal));
+        Assert.Equal("first", await node.GetAsync());
+
+        // What a dcrond leaves that was killed.
+        await node.StopAsync();
+        Assert.Null(node.Pid);
+        var authority = StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow());
+        new EtcdProcess(node.Config.Storage, await EtcdProgram.FindAsync("etcd"), authority).Start(node.Folder.Data);
+        var left = Assert.NotNull(node.Pid);
+        await node.StartAsync();
+        Assert.Equal("first", await node.GetAsync());
+
+        foreach (var days in new[] { 1, 2, 70 })
+        {
+            node.Ahead = TimeSpan.FromDays(days);
+            await node.UntilAsync("the day has its snapshot", () => node.Log.Contains($"{node.GetUtcNow():yyyy-MM-dd}.db", StringComparison.Ordinal));
+        }
+
+        Assert.Equal(2, EtcdMaintenance.SnapshotsIn(node.Folder).Length);
+        Assert.True(await ShownUntilAsync(node) > node.GetUtcNow().AddDays(89));
+        Assert.Equal(left, node.Pid);
+
+        var snapshot = EtcdMaintenance.SnapshotsIn(node.Folder)[^1];
+        await node.PutAsync("second");
+        await node.StopAsync();
+        node.Ahead = TimeSpan.Zero;
+        await RefusedAsync(NodeExitCode.Usage, "Nothing was changed", () => node.RecoverAsync(snapshot, agrees: false));
+        await RefusedAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
+        node.MoveToOtherPorts();
+        await node.StartAsync();
+        Assert.Equal("second", await node.GetAsync());
+        using var admin = new EtcdAdmin(node.Settings);
+        await Until.TrueAsync("it has moved", async () => (await admin.LookAsync(default))?[0].PeerUrl == node.Settings.PeerUrl);
+
+        await node.StopAsync();
+        Directory.Delete(node.Folder.Data, recursive: true);
+        await RefusedAsync(NodeExitCode.Store, "recover --snapshot", node.StartAsync);
+        await node.RecoverAsync(snapshot);
+        await node.StartAsync();
+        Assert.Equal("first", await node.GetAsync());
+    }
+
+    [Fact]
+    public async Task Starts_with_a_certificate_that_has_expired_and_gets_over_a_full_database()
+    {
+        await using var node = new StoreNode("a", "akka.persistence.etcd.quota=4MiB", "dcron.store.etcd.snapshots=0");
+        var then = node.GetUtcNow().AddDays(-200);
+        StoreSetup.Write(node.Config.Storage, StoreSetup.Found());
+        StoreFolder.Write(node.Folder.Authority, StoreCertificates.NewAuthority(then));
+        StoreCertificates.Renew(node.Folder, node.Settings.Host, then);
+        await node.StartAsync();
+
+        var revision = 0L;
+        var full = await Assert.ThrowsAsync<EtcdException>(async () =>
+        {
+            while (true) revision = (await node.PutAsync(new string('x', 100_000))).Header.Revision;
+        });
+        Assert.Equal(EtcdFault.NoSpace, full.Fault);
+
+        // As the plugin does every five minutes.
+        await node.Client.CallAsync("Compact", (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, o));
+        await Until.TrueAsync("it takes writes again", async () =>
+        {
+            node.Ahead += TimeSpan.FromMinutes(1);
+            return await Record.ExceptionAsync(() => node.PutAsync("room")) is null;
+        });
+        Assert.Empty(EtcdMaintenance.SnapshotsIn(node.Folder));
+    }
+
+    [Theory]
+    [InlineData(null, "was not found. Install it (Debian")]
+    [InlineData("etcd Version: 3.3.25", "is etcd 3.3; Dcron needs 3.4 or later")]
+    [InlineData("hello", "does not appear to be etcd")]
+    [InlineData("etcd Version: 3.4.23", "is etcd 3.4, but the cluster's store runs etcd 3.5")]
+    [InlineData("etcd Version: 3.7.0", "is etcd 3.7, but the cluster's store runs etcd 3.5")]
+    public async Task A_program_that_will_not_do_is_refused_before_anything_is_written(string? says, string expected)
+    {
+        await using var first = new StoreNode("a");
+        StoreSetup.Write(first.Config.Storage, StoreSetup.Found());
+        first.Settings.Known.Keep(first.Settings.Known.Last with { Version = new Version(3, 5) });
+        var program = Path.Combine(first.DataDir, "etcd");
+        if (says is not null && !OperatingSystem.IsWindows())
+        {
+            await File.WriteAllTextAsync(program, $"#!/bin/sh\necho {says}\n");
+            File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        await using var node = new StoreNode("b", $"dcron.store.etcd.program={program}");
+
+        await RefusedAsync(NodeExitCode.Configuration, expected, () => node.JoinAsync(first));
+        Assert.Empty(Directory.GetFileSystemEntries(node.DataDir));
+    }
+
+    [Fact]
+    public async Task A_taken_port_and_missing_or_damaged_files_are_named()
+    {
+        await using var node = new StoreNode("a");
+        using var other = new TcpListener(IPAddress.Loopback, node.Settings.PeerPort);
+        other.Start();
+
+        await RefusedAsync(NodeExitCode.Port, "Set dcron.store.etcd.peer-port", () => node.JoinAsync(null));
+        await RefusedAsync(NodeExitCode.Configuration, "dcrond init --store etcd", node.StartAsync);
+        StoreSetup.Write(node.Config.Storage, StoreSetup.Found());
+        await File.WriteAllTextAsync(node.Folder.Authority, "cut");
+        await RefusedAsync(NodeExitCode.Store, "Copy it from another scheduler node", node.StartAsync);
+        await File.WriteAllTextAsync(node.Folder.Members, "{}");
+        await RefusedAsync(NodeExitCode.Store, "members.json is corrupt", node.StartAsync);
+        Directory.CreateDirectory(Path.Combine(node.Folder.Data, "member", "wal"));
+        await RefusedAsync(NodeExitCode.Store, "data from a previous member", () => StoreSetup.CheckAsync(node.Config.Storage, joins: true, null));
+    }
+
+    [Theory]
+    [InlineData("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "applies to an external etcd")]
+    [InlineData("akka.persistence.journal.sql.provider-name=PostgreSQL.13", "the journal is in PostgreSQL")]
+    [InlineData("dcron.store.etcd.peer-port=2379", "needs two ports")]
+    [InlineData("dcron.store.etcd.client-port=0", "client-port")]
+    public void Settings_that_contradict_it_are_refused(string setting, string expected)
+    {
+        using var loading = new Loading();
+
+        Assert.Contains(expected, Assert.Single(loading.Set("dcron.store.etcd.run=on", setting).Problems()), StringComparison.Ordinal);
+    }
+
+    private static async Task RefusedAsync(NodeExitCode code, string words, Func<Task> act)
+    {
+        var refusal = await Assert.ThrowsAsync<StartException>(act);
+        Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(code, refusal.Code);
+    }
+
+    private static async Task StatusWaitsLongerThanANodeAsync(StoreNode node)
+    {
+        var pid = node.Pid;
+        using var ofNode = new EtcdAdmin(node.Settings);
+        await new Command("sh", "-c", $"kill -STOP {pid}").RunAsync();
+        var status = node.RunAsync("status");
+        Assert.Null(await ofNode.LookAsync(TestContext.Current.CancellationToken));
+        await new Command("sh", "-c", $"kill -CONT {pid}").RunAsync();
+
+        Assert.Equal(NodeExitCode.Ok, (await status).Code);
+    }
+
+    private static async Task LetsInNobodyElseAsync(StoreNode node)
+    {
+        await using var other = new StoreNode("other");
+        StoreSetup.Write(other.Config.Storage, StoreSetup.Found());
+        StoreCertificates.Renew(other.Folder, other.Settings.Host, other.GetUtcNow());
+        foreach (var url in new[] { node.Settings.ClientUrl, node.Settings.PeerUrl })
+        {
+            Assert.Contains("etcdserver", await VersionAsync(url, node), StringComparison.Ordinal);
+            await Assert.ThrowsAsync<HttpRequestException>(() => VersionAsync(url, other));
+            await Assert.ThrowsAsync<HttpRequestException>(() => VersionAsync(url, null));
+        }
+
+        async Task<string> VersionAsync(string url, StoreNode? caller)
+        {
+            var tls = StoreCertificates.OfClient(node.Folder);
+            tls.LocalCertificateSelectionCallback = caller is null ? null : StoreCertificates.OfClient(caller.Folder).LocalCertificateSelectionCallback;
+            using var http = new HttpClient(new SocketsHttpHandler { SslOptions = tls, UseProxy = false });
+            return await http.GetStringAsync(url + "/version");
+        }
+    }
+
+    private static async Task<DateTimeOffset> ShownUntilAsync(StoreNode node)
+    {
+        using var socket = new TcpClient(node.Settings.Host, node.Settings.PeerPort);
+        await using var tls = new SslStream(socket.GetStream());
+        var options = StoreCertificates.OfClient(node.Folder);
+        options.TargetHost = node.Settings.Host;
+        await tls.AuthenticateAsClientAsync(options);
+        return new DateTimeOffset(((X509Certificate2)tls.RemoteCertificate!).NotAfter);
+    }
+}

@@ -1,0 +1,118 @@
+using Dcron.Core.Primitives;
+using Dcron.Storage.Managed;
+
+namespace Dcron.SystemTests.Storage.Managed;
+
+/// <summary>Several nodes, each with a real etcd.</summary>
+public sealed class StoreMembersSpec
+{
+    [Fact]
+    public async Task Grows_to_three_starts_cold_replaces_the_dead_and_recovers_from_the_last()
+    {
+        await using StoreNode a = new("a"), b = new("b"), c = new("c"), d = new("d");
+        Assert.Contains("cannot tolerate a failure yet", await a.JoinAsync(null), StringComparison.Ordinal);
+        await a.PutAsync("of one");
+
+        await b.JoinAsync(a);
+        await a.SaysAsync("1 voting member (a) and cannot tolerate a failure yet: that requires three scheduler nodes. b is a learner");
+        Assert.Equal("of one", await b.GetAsync());
+
+        // A learner that was updated in place would be listed as a voter, and the store would not survive the loss of a below.
+        await b.UntilAllAreNotedAsync();
+        await b.StopAsync();
+        b.MoveToOtherPorts();
+        await b.StartAsync();
+        using (var admin = new EtcdAdmin(a.Settings))
+        {
+            await Until.TrueAsync("b is a learner at its new address", async () =>
+                await admin.LookAsync(default) is [_, { Votes: false, Answers: true } moved] && moved.PeerUrl == b.Settings.PeerUrl, () => b.Log);
+        }
+
+        await a.UntilAsync("has seen b again", () => a.Settings.Known.Last.Members == 2);
+
+        Assert.DoesNotContain("cannot tolerate", await c.JoinAsync(a), StringComparison.Ordinal);
+        await Task.WhenAll(new[] { a, b, c }.Select(n => n.SaysAsync("3 voting members (a, b, c) and can tolerate 1 failure.")));
+
+        // The client of b was opened when a was all there was.
+        await a.StopAsync();
+        await b.PutAsync("of three");
+        Assert.Contains("does not need recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
+
+        await Task.WhenAll(b.StopAsync(), c.StopAsync());
+        Assert.Equal(NodeExitCode.Store, (await b.RunAsync("status")).Code);
+
+        // A cold start, with a new authority.
+        Assert.Equal(NodeExitCode.Ok, (await b.RunAsync("new-authority", "--yes")).Code);
+        File.Copy(b.Folder.Authority, c.Folder.Authority, overwrite: true);
+        await b.StartAsync();
+        var waiting = b.GetAsync();
+        await b.SaysAsync("The store has no quorum: it needs 2 of");
+        Assert.False(waiting.IsCompleted);
+        await c.StartAsync();
+        Assert.Equal("of three", await waiting);
+        Assert.Equal(NodeExitCode.Store, (await a.RunAsync("status")).Code);
+        await Until.TrueAsync("b tells", async () => (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal));
+
+        await b.SaysAsync("If it is permanently gone, run 'dcron node revoke a'");
+        await Until.TrueAsync("c cannot be spared", async () =>
+            (await Revocations.ObjectionAsync(b.Config.Storage, "c", default))?.Contains("Start or revoke a first", StringComparison.Ordinal) == true);
+        await d.JoinAsync(b);
+        Assert.Equal("of three", await d.GetAsync());
+        a.Revoke();
+        await d.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
+
+        // As after 'join --replace': the same name, and no data.
+        await c.StopAsync();
+        Directory.Delete(c.Folder.Data, recursive: true);
+        await c.StartAsync();
+        await c.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
+
+        await Task.WhenAll(b.StopAsync(), c.StopAsync(), d.StopAsync());
+        Assert.Equal(NodeExitCode.Ok, (await c.RunAsync("recover", "--yes")).Code);
+        await c.StartAsync();
+        await c.SaysAsync("1 voting member (c)");
+        Assert.Equal("of three", await c.GetAsync());
+        Assert.Single(Directory.GetDirectories(c.Folder.Root, "data.before-*"));
+
+        await d.StartAsync();
+        await d.SaysAsync("permanently removed");
+    }
+
+    [Fact]
+    public async Task The_second_of_two_takes_over_from_a_revoked_first_and_can_be_recovered_after_a_dead_one()
+    {
+        await using StoreNode a = new("a"), b = new("b"), c = new("c");
+        await a.JoinAsync(null);
+        await a.PutAsync("kept");
+        b.AgeFast();
+        await b.JoinAsync(a);
+        await b.SaysAsync("b is a learner");
+        await b.UntilAllAreNotedAsync();
+
+        a.Revoke();
+        await a.StopAsync();
+        await b.SaysAsync("1 voting member (b)");
+
+        await c.JoinAsync(b);
+        await c.SaysAsync("c is a learner");
+        await c.UntilAllAreNotedAsync();
+        for (var i = 0; i < 5; i++) await b.PutAsync("kept");
+        await Task.WhenAll(b.StopAsync(), c.StopAsync());
+        await c.RecoverAsync();
+        await c.StartAsync();
+        Assert.Equal("kept", await c.GetAsync());
+
+        // To etcd they are two clusters now, and no client may have both.
+        using var former = new EtcdAdmin(b.Settings);
+        b.Settings.Known.Keep(c.Settings.Known.Last);
+        await Until.TrueAsync("b refuses c", async () => await former.LookAsync(default) is null && former.Distrust is not null);
+
+        // Whoever listens may be a healthy store, though it answers no look.
+        await Assert.ThrowsAsync<StartException>(() => b.RecoverAsync());
+
+        // Had the learner been lost instead.
+        await c.StopAsync();
+        await b.RecoverAsync();
+        Assert.Equal([b.Settings.ClientUrl], b.Settings.Known.Last.Voters);
+    }
+}

@@ -1,0 +1,201 @@
+using Akka.Configuration;
+using Dcron.Actors.History.Packs;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Etcd;
+using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
+using Dcron.SystemTests.EndToEnd;
+using Microsoft.Extensions.Time.Testing;
+using static Dcron.Fixtures.Records;
+
+namespace Dcron.SystemTests.Storage.Packs;
+
+public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStoreSpec.Shared etcd)
+    : IClassFixture<EtcdExecutionStoreSpec.Shared>, IAsyncDisposable
+{
+    public static readonly TheoryData<string> Kinds = ["sqlite", "postgresql", "etcd"];
+
+    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("dcron-packs-");
+    private readonly FakeTimeProvider clock = new(Noon) { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) };
+
+    public ValueTask DisposeAsync()
+    {
+        folder.Delete(recursive: true);
+        return ValueTask.CompletedTask;
+    }
+
+    [Theory]
+    [InlineData("sqlite", 100)]
+    [InlineData("postgresql", 25)]
+    [InlineData("etcd", 10)]
+    public async Task Answers_as_if_every_end_had_a_row(string kind, int steps)
+    {
+        for (var seed = 1; seed <= int.Parse(Environment.GetEnvironmentVariable("DCRON_PACK_SEEDS") ?? "1"); seed++)
+        {
+            await using var rows = await OpenAsync(kind);
+            await using var busy = Packing(await OpenAsync(kind));
+            await new TwinHistories(seed, rows, [busy, new PackedHistory(busy.Rows, clock)]).RunAsync(steps);
+            Assert.NotNull(await busy.Rows.Packs.HorizonAsync(default));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task Never_lowers_the_storage_format(string kind)
+    {
+        await using var rows = await OpenAsync(kind);
+        await rows.RaiseFormatAsync(StoreFormat.V2, default);
+        Assert.Equal(StoreFormat.V2, await rows.ReadFormatAsync(default));
+
+        await rows.RaiseFormatAsync(StoreFormat.V3, default);
+        await rows.RaiseFormatAsync(StoreFormat.V2, default);
+        await rows.Packs.ExtendAsync(Noon.ToUnixTimeSeconds(), default);
+        await rows.InitializeAsync(default);
+
+        Assert.Equal(StoreFormat.V3, await rows.ReadFormatAsync(default));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task Misses_no_end_while_nodes_write_fold_and_trim_at_once(string kind)
+    {
+        await using var one = Packing(await OpenAsync(kind));
+        var (other, third) = (Packing(one.Rows), Packing(one.Rows));
+        var jobs = Enumerable.Range(0, 100).Select(i => JobId.Of($"job-{i}")).ToArray();
+        var keep = new Dictionary<JobId, HistoryPolicy> { [jobs[0]] = new(2, null) };
+        for (var second = 1; second <= 4; second++)
+        {
+            var ends = jobs.Select(job => Plain(second, job)).ToList();
+            await one.WriteAsync(ends, [], default);
+            var read = Task.Run(() => third.ListAsync(jobs[1], null, 10, default));
+            await Task.WhenAll(
+                Task.Run(() => one.TidyAsync(default)), Task.Run(() => other.TidyAsync(default)),
+                Task.Run(() => other.WriteAsync(ends, [], default)), Task.Run(() => third.TrimAsync(keep, Noon, 10, default)));
+            Assert.Equal(second, (await read).Items.Length);
+        }
+
+        await third.TrimAsync(keep, Noon, 10, default);
+        Assert.Equal((99 * 4) + 2, (await one.ChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default)).Steps[0].Total);
+        Assert.Empty(await one.Rows.IdsAsync(jobs, Pack.Earliest, Pack.Latest, default));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task Replaces_no_pack_that_another_has_changed(string kind)
+    {
+        await using var rows = await OpenAsync(kind);
+        await rows.Packs.ReplaceAsync([], [.. Enumerable.Range(0, IPackStore.MaxReplaced).Select(id => new Pack(7, 1, 2, id, new byte[1]))], default);
+        var read = await ShelfAsync(rows, 7);
+        Assert.True(await rows.Packs.ReplaceAsync([read[^1]], [read[^1] with { Data = new byte[2] }], default));
+
+        Assert.False(await rows.Packs.ReplaceAsync(read, [], default));
+
+        read = await ShelfAsync(rows, 7);
+        Assert.Equal(IPackStore.MaxReplaced + 1, read.Sum(pack => pack.Data.Length));
+        Assert.True(await rows.Packs.ReplaceAsync(read, [], default));
+        Assert.Empty(await ShelfAsync(rows, 7));
+    }
+
+    [Fact]
+    public async Task Shuts_out_the_release_before_only_when_there_are_many_ends_and_none_of_its_nodes()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        var allAreNew = false;
+        await using var database = new PostgreSqlHistory(connection);
+        await using var history = new PackedHistory(SqlExecutionStore.OnPostgreSql(connection), clock);
+        history.Rule = new PackingRule(1, () => Task.FromResult(allAreNew), clock);
+
+        Assert.Equal((5, 11), await VersionAndRowsAfterAsync(0, ends: 11));
+        allAreNew = true;
+        Assert.Equal((5, 21), await VersionAndRowsAfterAsync(20, ends: 10));
+        Assert.Equal((6, 21), await VersionAndRowsAfterAsync(40, ends: 11));
+        Assert.Equal((6, 22), await VersionAndRowsAfterAsync(600, ends: 1));
+        Assert.Equal(33, (await history.ListAsync(Backup, null, 100, default)).Items.Length);
+
+        async Task<(int, int)> VersionAndRowsAfterAsync(int second, int ends)
+        {
+            const string both = "SELECT version, (SELECT count(*)::int FROM dcron_attempts) FROM dcron_schema WHERE part = 'history'";
+            clock.Advance(TimeSpan.FromSeconds(20));
+            await history.InitializeAsync(default);
+            await history.WriteAsync([.. Enumerable.Range(second, ends).Select(s => Plain(s))], [], default);
+            return (await database.QueryAsync(both, r => (r.GetInt32(0), r.GetInt32(1)), default))[0];
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task The_oldest_packed_ends_go_when_they_take_half_of_the_room_but_no_last_run(string kind)
+    {
+        await using var history = Packing(await OpenAsync(kind, maxBytes: 10_000));
+        var monthly = Plain(0, JobId.Of("monthly"));
+        await history.WriteAsync([Attempt(Noon, JobId.Of("payroll")), monthly, .. Enumerable.Range(0, 5_000).Select(s => Plain(s))], [], default);
+
+        await history.TidyAsync(default);
+
+        await history.InitializeAsync(default);
+        var range = await history.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), default);
+        Assert.InRange(range.Executions.Length, 256, 4_000);
+        Assert.Equal(Noon.AddSeconds(4_999 - range.Executions.Length), range.TrimmedThrough);
+        Assert.Null(await history.Rows.Packs.ExcessAsync(default));
+        Assert.Single((await history.ListAsync(JobId.Of("payroll"), null, 1, default)).Items);
+        Assert.Null(await history.Rows.FindAsync(monthly.Id.Execution, default));
+        Assert.NotNull(await history.FindAsync(monthly.Id.Execution, default));
+        Assert.Equal("older packed runs", history.LastEviction?.What);
+    }
+
+    [Fact]
+    public async Task A_long_history_takes_a_few_bytes_an_end_and_is_read_from_both_sides()
+    {
+        const int ends = 130_000;
+        await using var history = Packing(await OpenAsync("sqlite"));
+        foreach (var some in Enumerable.Range(1, ends).Select(s => Plain(s)).Chunk(10_000)) await history.WriteAsync(some, [], default);
+
+        var folded = await ShelfAsync(history.Rows, Shelves.BucketOf(Backup));
+        Assert.InRange(folded.Sum(pack => pack.Data.Length), ends / 2, 10 * ends);
+        Assert.Equal(Plain(ends), (await history.ListAsync(Backup, null, 1, default)).Items[0].Attempts[0]);
+        var oldest = (await history.ReadRangeAsync(Backup, Noon, Noon.AddHours(4), default)).Executions;
+        Assert.Equal((Accounting.MaxEntries + 1, Plain(1)), (oldest.Length, oldest[0].Attempts[0]));
+
+        await history.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = HistoryPolicy.Default }, Noon, 1, default);
+        Assert.Equal(1_000, (await history.ListAsync(Backup, null, 2_000, default)).Items.Length);
+        Assert.True(history.RestsFromTrimming(Backup));
+        clock.Advance(TimeSpan.FromMinutes(5));
+        Assert.False(history.RestsFromTrimming(Backup));
+    }
+
+    // Who adds a field has to pack it, or to say in PackEntry.IsPlain that an end which has it needs a row; and to carry it in RecordBatches.
+    [Fact]
+    public void Knows_every_field_of_a_record() => Assert.Equal(
+        "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(' '),
+        typeof(AttemptRecord).GetProperties().Concat(typeof(AttemptResult).GetProperties()).Select(p => p.Name).Order(StringComparer.Ordinal));
+
+    private static AttemptRecord Plain(int second, JobId? job = null) => Attempt(Noon.AddSeconds(second), job, output: "");
+
+    private static async Task<List<Pack>> ShelfAsync(IRowStore rows, int shelf)
+    {
+        var packs = new List<Pack>();
+        await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, Pack.Latest, default)) packs.Add(pack);
+        return packs;
+    }
+
+    private PackedHistory Packing(IRowStore rows) => new(rows, clock) { Rule = new PackingRule(0, () => Task.FromResult(true), clock) };
+
+    private async Task<IRowStore> OpenAsync(string kind, long maxBytes = 100_000_000)
+    {
+        var name = Guid.NewGuid().ToString("n");
+        var inEtcd = $"{etcd.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{name}/\"";
+        IRowStore rows = kind switch
+        {
+            "sqlite" => SqlExecutionStore.OnSqlite(folder.CreateSubdirectory(name).FullName, maxBytes),
+            "postgresql" => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync(), maxBytes),
+            _ => new EtcdExecutionStore(EtcdStore.Read(ConfigurationFactory.ParseString(inEtcd)), maxBytes, TimeProvider.System),
+        };
+        await rows.InitializeAsync(default);
+        return rows;
+    }
+}

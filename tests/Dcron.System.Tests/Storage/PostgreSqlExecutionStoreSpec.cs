@@ -1,0 +1,64 @@
+using Dcron.Actors.History;
+using Dcron.Actors.Protocol;
+using Dcron.Storage.Sql;
+using Dcron.SystemTests.EndToEnd;
+
+namespace Dcron.SystemTests.Storage;
+
+public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : ExecutionStoreSpec
+{
+    protected override async Task<IExecutionStore> OpenAsync() => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync());
+
+    [Fact]
+    public async Task Nodes_that_start_at_once_create_the_tables_once()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        var stores = Enumerable.Range(0, 5).Select(_ => SqlExecutionStore.OnPostgreSql(database)).ToList();
+        await Task.WhenAll(stores.Select(s => s.InitializeAsync(CancellationToken.None)));
+        foreach (var store in stores) await store.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Says_when_the_password_is_wrong_without_repeating_it()
+    {
+        var server = await postgres.ServerAsync();
+        var error = await FailureAsync(server.ConnectionString(password: "hunter2"));
+        Assert.Contains($"PostgreSQL at 127.0.0.1:{server.Port}, database postgres rejected user 'dcron'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("dcron.postgresql.connection-string", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Says_when_the_database_does_not_exist()
+    {
+        var error = await FailureAsync((await postgres.ServerAsync()).ConnectionString("nowhere"));
+        Assert.Contains("database nowhere cannot be opened: the database does not exist. Create it (createdb nowhere)", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Says_when_no_server_answers()
+    {
+        var error = await FailureAsync("Host=127.0.0.1;Port=1;Username=dcron;Password=hunter2;Database=dcron");
+        Assert.Contains("PostgreSQL at 127.0.0.1:1, database dcron cannot be reached", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("Host=db;Password=hunter2;hunter3=x")]
+    [InlineData("Host=db;Port=hunter2")]
+    [InlineData("hunter2")]
+    [InlineData("postgres://dcron:hunter2@db/dcron")]
+    public void Says_when_the_text_is_no_connection_string_without_repeating_it(string text)
+    {
+        var error = Assert.Throws<StoreUnavailableException>(() => SqlExecutionStore.OnPostgreSql(text));
+        Assert.Contains("dcron.postgresql.connection-string is not a valid PostgreSQL connection string", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter", error.ToString(), StringComparison.Ordinal);
+    }
+
+    private static async Task<StoreUnavailableException> FailureAsync(string connectionString)
+    {
+        await using var store = SqlExecutionStore.OnPostgreSql(connectionString);
+        return await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(CancellationToken.None));
+    }
+}

@@ -1,0 +1,143 @@
+using System.Diagnostics;
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Dcron.SystemTests.EndToEnd;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Net.Client;
+using Npgsql;
+
+namespace Dcron.SystemTests.StoredData;
+
+/// <summary>A store of one kind in a folder of its own, which can be packed into a file and made again from it. SQLite's lies in the node's data folder, and needs no more.</summary>
+internal class KeptStore : IAsyncDisposable
+{
+    public static readonly string[] Kinds = ["sqlite", "postgresql", "etcd"];
+
+    protected KeptStore()
+    {
+    }
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
+
+    /// <summary>The data folder of the node.</summary>
+    public string Data => Path.Combine(Folder, "data");
+
+    public string Answers => Path.Combine(Folder, "answers.json");
+
+    /// <summary>As for <c>--config</c>, beside <c>single.conf</c>.</summary>
+    public virtual string[] Configs => [];
+
+    /// <summary>As for <c>--set</c>.</summary>
+    public virtual string[] Settings => [];
+
+    public static async Task<KeptStore> StartAsync(string kind, SharedPostgres postgres) => kind switch
+    {
+        "sqlite" => new KeptStore(),
+        "postgresql" => new InPostgres(await postgres.CreateDatabaseAsync()),
+        "etcd" => new InEtcd(await EtcdServers.StartAsync(1)),
+        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "There is no such store."),
+    };
+
+    public async Task UnpackAsync(string file)
+    {
+        await ZipFile.ExtractToDirectoryAsync(file, Folder);
+        await BelongToThisBootAsync();
+        await LoadAsync();
+    }
+
+    /// <summary>What the node makes anew, its keys, is left out.</summary>
+    public async Task PackAsync(string file)
+    {
+        await SaveAsync();
+        foreach (var folder in Directory.GetDirectories(Data)) Directory.Delete(folder, recursive: true);
+        File.Delete(file);
+        await ZipFile.CreateFromDirectoryAsync(Folder, file, CompressionLevel.SmallestSize, includeBaseDirectory: false);
+    }
+
+    // It was the node's process that was killed, not its machine: what it had noted of its work counts as long as the machine runs.
+    private async Task BelongToThisBootAsync()
+    {
+        const string BootId = "/proc/sys/kernel/random/boot_id";
+        if (!File.Exists(BootId)) return;
+        var boot = (await File.ReadAllTextAsync(BootId)).Trim();
+        foreach (var starts in Directory.GetFiles(Data, "*.starts"))
+            await File.WriteAllTextAsync(starts, Regex.Replace(await File.ReadAllTextAsync(starts), @"^(?<process>N\t[^\t]+\t).+$", "${process}" + boot, RegexOptions.Multiline | RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(5)));
+    }
+
+    public virtual async ValueTask DisposeAsync() => await Folders.DeleteAsync(Folder);
+
+    protected virtual Task LoadAsync() => Task.CompletedTask;
+
+    protected virtual Task SaveAsync() => Task.CompletedTask;
+
+    /// <summary>As <c>pg_dump</c> writes it.</summary>
+    private sealed class InPostgres(string connectionString) : KeptStore
+    {
+        public override string[] Configs => [TestNode.Conf("postgresql.conf")];
+
+        public override string[] Settings => [$"dcron.postgresql.connection-string={JsonSerializer.Serialize(connectionString)}"];
+
+        private string Dump => Path.Combine(Folder, "dump.sql");
+
+        protected override async Task SaveAsync()
+        {
+            var to = new NpgsqlConnectionStringBuilder(connectionString);
+            var start = new ProcessStartInfo("pg_dump", ["--inserts", "--rows-per-insert=100", "--no-owner", "--no-privileges", "-h", to.Host!, "-p", $"{to.Port}", "-U", to.Username!, "-f", Dump, to.Database!]);
+            start.Environment["PGPASSWORD"] = to.Password;
+            using var dump = Process.Start(start)!;
+            await dump.WaitForExitAsync();
+            Assert.Equal(0, dump.ExitCode);
+        }
+
+        protected override async Task LoadAsync()
+        {
+            // Lines with a backslash are for psql.
+            var statements = (await File.ReadAllLinesAsync(Dump)).Where(line => !line.StartsWith('\\'));
+            await using var connection = new NpgsqlConnection(connectionString);
+            await connection.OpenAsync();
+            await using var command = new NpgsqlCommand(string.Join('\n', statements), connection);
+            await command.ExecuteNonQueryAsync();
+        }
+    }
+
+    /// <summary>Keys and values, in the order in which they were last written.</summary>
+    private sealed class InEtcd(EtcdServers etcd) : KeptStore
+    {
+        private const int KeysInOneTransaction = 100;
+
+        private static readonly ByteString All = ByteString.CopyFrom(0);
+
+        public override string[] Configs => [TestNode.Conf("etcd.conf")];
+
+        public override string[] Settings => [etcd.EndpointsSetting];
+
+        private string Keys => Path.Combine(Folder, "keys.json");
+
+        public override async ValueTask DisposeAsync()
+        {
+            await etcd.DisposeAsync();
+            await base.DisposeAsync();
+        }
+
+        protected override async Task SaveAsync()
+        {
+            using var channel = GrpcChannel.ForAddress(etcd.Endpoint, new GrpcChannelOptions { MaxReceiveMessageSize = null });
+            var range = new RangeRequest { Key = All, RangeEnd = All, SortTarget = RangeRequest.Types.SortTarget.Mod, SortOrder = RangeRequest.Types.SortOrder.Ascend };
+            var found = await new KV.KVClient(channel).RangeAsync(range);
+            await File.WriteAllTextAsync(Keys, JsonSerializer.Serialize(found.Kvs.Select(kv => new[] { kv.Key.ToBase64(), kv.Value.ToBase64() })));
+        }
+
+        protected override async Task LoadAsync()
+        {
+            using var channel = GrpcChannel.ForAddress(etcd.Endpoint);
+            var client = new KV.KVClient(channel);
+            foreach (var part in JsonSerializer.Deserialize<string[][]>(await File.ReadAllTextAsync(Keys))!.Chunk(KeysInOneTransaction))
+            {
+                var puts = part.Select(kv => new RequestOp { RequestPut = new PutRequest { Key = ByteString.FromBase64(kv[0]), Value = ByteString.FromBase64(kv[1]) } });
+                await client.TxnAsync(new TxnRequest { Success = { puts } });
+            }
+        }
+    }
+}

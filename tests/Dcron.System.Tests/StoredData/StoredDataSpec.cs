@@ -1,0 +1,89 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Dcron.SystemTests.EndToEnd;
+
+namespace Dcron.SystemTests.StoredData;
+
+/// <summary>What a released version stored, its node killed in the middle of its work, opens whole in this one, which goes on where that one was. See the README beside this.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class StoredDataSpec(SharedPostgres postgres)
+{
+    public static TheoryData<string, string> Stores => [.. Directory.GetDirectories(Here()).SelectMany(f => KeptStore.Kinds.Select(kind => (Path.GetFileName(f), kind)))];
+
+    [Theory]
+    [MemberData(nameof(Stores))]
+    public async Task Opens_whole_goes_on_and_opens_again(string format, string kind)
+    {
+        await using var store = await KeptStore.StartAsync(kind, postgres);
+        await store.UnpackAsync(Path.Combine(Here(), format, kind + ".zip"));
+        var stored = await StoredAnswers.ReadAsync(store.Answers);
+        var ports = FreePorts.Next(2);
+        var hasFeatures = format != "1";
+        using var alerts = new WebhookReceiver();
+        string[] features = hasFeatures ? [.. StoredFeatures.Settings(alerts), "dcron.auth.mode=required"] : [];
+        string[] settings = [.. StoredJobs.Settings, .. store.Settings, .. features];
+        await using var node = TestNode.Start(
+            StoredJobs.Node, ports[0], ports[1], store.Data, settings, [TestNode.Conf("single.conf"), .. store.Configs]);
+        if (hasFeatures) node.Http.DefaultRequestHeaders.Authorization = new("Bearer", (await StoredFeatures.ReadTokensAsync(store))["root"]);
+
+        await node.UntilReadyAsync();
+        await HoldsAllAsync(node, stored, hasFeatures ? StoredJobs.Names.Concat(StoredFeatures.Names) : StoredJobs.Names);
+        if (hasFeatures) await StoredFeatures.AssertKeptAsync(node, store);
+        await GoesOnAsync(node);
+        Assert.Equal("deleted", (await UndrainAsync(node)).GetProperty("change").GetString());
+
+        Assert.Equal(0, await node.TerminateAsync());
+        node.Restart();
+        await node.UntilReadyAsync();
+        await HoldsAllAsync(node, stored, hasFeatures ? StoredJobs.Names.Concat(StoredFeatures.Names) : StoredJobs.Names);
+        if (hasFeatures) await StoredFeatures.AssertKeptAsync(node, store);
+        await GoesOnAsync(node);
+    }
+
+    private static async Task HoldsAllAsync(TestNode node, StoredAnswers stored, IEnumerable<string> names)
+    {
+        var changed = stored.ChangedIn(await StoredAnswers.AskAsync(node, stored.Paths));
+        Assert.True(changed.Count == 0, string.Join('\n', changed));
+        await Until.TrueAsync("every job is listed", async () =>
+            (await ItemsAsync(node, "/api/jobs?limit=1000")).Select(j => j.GetProperty("name").GetString()!).Order(StringComparer.Ordinal)
+                .SequenceEqual(names.Order(StringComparer.Ordinal)));
+    }
+
+    // Whatever was open when the node was killed comes to its end once, also when it is looked at again after a restart.
+    private static async Task GoesOnAsync(TestNode node)
+    {
+        await Until.TrueAsync("all that was open has ended", async () =>
+            (await ItemsAsync(node, "/api/executions?state=open&limit=1000")).Count == 0 && (await OutcomesAsync(node, "report")).Count == 1 && (await OutcomesAsync(node, "nightly")).Count == 1, () => node.Log);
+
+        // Its second attempt was to come within the hour, and whoever reads this store is later than a misfire may be.
+        Assert.Equal(["Failed: Failed, Skipped"], await OutcomesAsync(node, "retries"));
+        Assert.Equal(["Lost: Lost"], await OutcomesAsync(node, "lost"));
+        Assert.Equal(["Succeeded: Lost, Succeeded"], await OutcomesAsync(node, "reruns"));
+        Assert.Equal(["Succeeded: Succeeded", "Succeeded: Succeeded"], await OutcomesAsync(node, "waits"));
+        foreach (var job in new[] { "root", "extract", "stock", "report", "nightly" }) Assert.Equal(["Succeeded: Succeeded"], await OutcomesAsync(node, job));
+        // What ran at that moment is lost, and what runs after it whatever its outcome is not.
+        var burst = await OutcomesAsync(node, "burst");
+        Assert.NotEmpty(burst);
+        var followers = await ItemsAsync(node, "/api/executions?job=after-burst&state=ended&limit=1000");
+        Assert.Equal(burst.Count, followers.Count);
+        // One that was planned and had not reached the executor is a misfire by now.
+        Assert.All(
+            followers, run => Assert.Matches("^(Succeeded |Skipped misfire: it never reached)", $"{run.GetProperty("outcome")} {run.GetProperty("reason")}"));
+    }
+
+    /// <summary>Of each execution of a job: how it ended, and how its attempts did.</summary>
+    private static async Task<IReadOnlyList<string>> OutcomesAsync(TestNode node, string job) =>
+        [.. (await ItemsAsync(node, $"/api/executions?job={job}&state=ended&limit=1000"))
+            .Select(e => $"{e.GetProperty("outcome")}: {string.Join(", ", e.GetProperty("attempts").EnumerateArray().Select(a => a.GetProperty("outcome")))}")];
+
+    private static async Task<IReadOnlyList<JsonElement>> ItemsAsync(TestNode node, string path) =>
+        [.. (await node.GetAsync(path)).GetProperty("items").EnumerateArray()];
+
+    private static async Task<JsonElement> UndrainAsync(TestNode node)
+    {
+        using var answer = await node.Http.PostAsync($"/api/nodes/{StoredJobs.OtherNode}/undrain", null);
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync());
+    }
+
+    private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+}

@@ -1,0 +1,107 @@
+using System.Net;
+using System.Text.Json;
+using static Dcron.SystemTests.StoredData.StoredDataMaker;
+
+namespace Dcron.SystemTests.StoredData;
+
+/// <summary>What a store holds from format 2 on, besides <see cref="StoredJobs"/>: how it is put in, and how it is found again.</summary>
+internal static class StoredFeatures
+{
+    public const int Partitions = 2;
+
+    /// <summary>Its runs are in packs.</summary>
+    public const string Packed = "packed";
+
+    // Pausing them is a journal entry in each partition that is large enough to be compressed.
+    private const int Idle = 500;
+
+    private const string PauseIdle = """{"label":"kind=idle","reason":"not needed","by":"ada"}""";
+
+    private static readonly Dictionary<string, string> Jobs = new()
+    {
+        [Packed] = """{"schedule":"* * * * * *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
+        ["asks"] =
+            """
+            {"schedule":"@manually","history":{"maxAge":"none"},"inputs":[{"name":"day","kind":"date"},{"name":"region","choices":["eu","us"],"default":"eu"}],
+             "expect":{"startsWithin":"1h","runsAtMost":"usual"},"work":{"kind":"shell","command":"echo \"$DCRON_INPUT_DAY\" >&2","markStderr":true}}
+            """,
+    };
+
+    private static readonly Dictionary<string, string> Tokens = new()
+    {
+        ["root"] = """{"name":"root","role":"administrator","for":"ever"}""",
+        ["deploy"] = """{"name":"deploy","role":"editor","labels":{"team":"web"},"for":"ever"}""",
+        ["revoked"] = """{"name":"revoked","role":"viewer","for":"ever"}""",
+        ["expired"] = """{"name":"expired","role":"viewer","for":"1d"}""",
+    };
+
+    public static IEnumerable<string> Names => Jobs.Keys.Concat(Enumerable.Range(0, Idle).Select(i => $"idle-{i}"));
+
+    public static IEnumerable<string> Paths =>
+    [
+        .. Jobs.Keys.Append("idle-0").Append($"idle-{Idle - 1}").Select(name => "/api/jobs/" + name),
+        "/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails",
+    ];
+
+    /// <summary>Nothing expires, however late the store is read.</summary>
+    public static string[] Settings(WebhookReceiver alerts) =>
+    [
+        "dcron.audit.mode=on", "dcron.audit.max-age=0s", "dcron.trash.max-age=36500d", "dcron.history.pack-above=0", $"dcron.scheduler.partitions={Partitions}",
+        $"dcron.alerts.webhook.url={alerts.Address}", "dcron.alerts.group-wait=1s", "dcron.alerts.per-hour=3600",
+    ];
+
+    public static async Task DefineAsync(TestNode node, KeptStore store)
+    {
+        foreach (var (name, document) in Jobs) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
+        await SendAsync(node, HttpMethod.Post, "/api/jobs/asks/run", """{"inputs":{"day":"2025-01-31"}}""");
+        await SendAsync(node, HttpMethod.Put, "/api/jobs/trashed", """{"schedule":"@daily","description":"Gelöscht","work":{"kind":"noop"}}""");
+        await SendAsync(node, HttpMethod.Delete, "/api/jobs/trashed", "");
+
+        var tokens = new Dictionary<string, JsonElement>();
+        foreach (var (name, wish) in Tokens) tokens[name] = JsonElement.Parse(await SendAsync(node, HttpMethod.Post, "/api/tokens", wish));
+        await SendAsync(node, HttpMethod.Delete, $"/api/tokens/{tokens["revoked"].GetProperty("id")}", "");
+        await File.WriteAllTextAsync(TokensFile(store), JsonSerializer.Serialize(tokens.ToDictionary(t => t.Key, t => t.Value.GetProperty("token"))));
+
+        var idle = Names.Skip(Jobs.Count).Select(name => $$$"""{"name":"{{{name}}}","labels":{"kind":"idle"},"schedule":"@manually","work":{"kind":"noop"}}""");
+        await SendAsync(node, HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
+        await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdle);
+        var pause = (await ItemsAsync(node, "/api/pauses")).Single(p => p.GetProperty("reason").GetString() == "not needed");
+        await SendAsync(node, HttpMethod.Delete, $"/api/pauses/{pause.GetProperty("id")}", "");
+
+        await UntilAsync(node, "runs are packed", async () => (await ItemsAsync(node, $"/api/executions?job={Packed}&state=ended")).Count >= 5);
+        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{Packed}/pause", """{"reason":"enough"}""");
+    }
+
+    /// <summary>Comes last, so that no snapshot covers the compressed entries.</summary>
+    public static async Task SettleAsync(TestNode node)
+    {
+        await UntilAsync(node, "the failure is reported", async () => await ItemsAsync(node, "/api/alerts?job=fails") is [var alert]
+            && alert.GetProperty("deliveries").EnumerateArray().Any(delivery => delivery.GetProperty("state").GetString() == "delivered"));
+        await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdle);
+    }
+
+    public static async Task<Dictionary<string, string>> ReadTokensAsync(KeptStore store) =>
+        JsonSerializer.Deserialize<Dictionary<string, string>>(await File.ReadAllTextAsync(TokensFile(store)))!;
+
+    /// <summary>What the stored answers do not cover.</summary>
+    public static async Task AssertKeptAsync(TestNode node, KeptStore store)
+    {
+        var tokens = await ReadTokensAsync(store);
+        Assert.Equal("""deploy editor {"team":"web"}""", await WhoIsAsync(node, tokens["deploy"]));
+        Assert.Null(await WhoIsAsync(node, tokens["revoked"]));
+        Assert.Null(await WhoIsAsync(node, tokens["expired"]));
+        var open = (await node.GetAsync("/api/alerts/status")).GetProperty("open").EnumerateArray();
+        Assert.Contains("fails", open.Select(alert => alert.GetProperty("job").GetString()));
+    }
+
+    private static async Task<string?> WhoIsAsync(TestNode node, string token)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/whoami") { Headers = { Authorization = new("Bearer", token) } };
+        using var answer = await node.Http.SendAsync(request);
+        if (answer.StatusCode == HttpStatusCode.Unauthorized) return null;
+        var who = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
+        return $"{who.GetProperty("name")} {who.GetProperty("role")} {who.GetProperty("labels")}";
+    }
+
+    private static string TokensFile(KeptStore store) => Path.Combine(store.Folder, "tokens.json");
+}

@@ -1,0 +1,126 @@
+using System.IO.Compression;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Dcron.Node.Certificates;
+using Dcron.Runners.Sidecars;
+using Dcron.Storage.EtcdMembers;
+using Dcron.SystemTests.EndToEnd;
+using static Dcron.SystemTests.StoredData.StoredDataMaker;
+
+namespace Dcron.SystemTests.StoredData;
+
+/// <summary>Keeps the files that <c>dcrond init</c> of a release and its running node leave in a data folder. Run by <c>make.sh</c>.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class StoredFolderMaker : IAsyncDisposable
+{
+    public const string Zip = "initialized.zip", Revoked = "bronze";
+
+    private readonly string work = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
+
+    private string Kept => Path.Combine(work, "kept");
+
+    /// <summary>Trusts only the authority in that data folder.</summary>
+    /// <param name="now">The time of the node's clock.</param>
+    public static HttpClient ClientOf(string data, int port, string token, DateTimeOffset now)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, VerificationTime = now.UtcDateTime,
+        };
+        policy.CustomTrustStore.ImportFromPemFile(Path.Combine(data, "trust", "authorities.pem"));
+        return new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = policy } })
+        {
+            BaseAddress = new Uri($"https://127.0.0.1:{port}"), DefaultRequestHeaders = { Authorization = new("Bearer", token) },
+        };
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Makes_the_data_folder_of_the_release_that_is_asked_for()
+    {
+        Directory.CreateDirectory(PathOf(Format));
+        await InitializeAsync();
+        await LoseManagedEtcdAsync();
+        File.Delete(PathOf(Format, Zip));
+        await ZipFile.CreateFromDirectoryAsync(
+            Kept, PathOf(Format, Zip), CompressionLevel.SmallestSize, includeBaseDirectory: false, TestContext.Current.CancellationToken);
+    }
+
+    public async ValueTask DisposeAsync() => await Folders.DeleteAsync(work);
+
+    private static string[] Own(string name, string data, int port) =>
+        ["--name", name, "--data-dir", data, "--set", $"akka.remote.dot-netty.tcp.port={port}", "--set", $"dcron.http.port={port + 1}"];
+
+    /// <returns>The token that it printed, if any.</returns>
+    private static async Task<string> SetUpAsync(string home, IReadOnlyDictionary<string, string> environment, string[] arguments)
+    {
+        var run = await ProgramRun.OfAsync(
+            ["env", "XDG_CONFIG_HOME=", $"HOME={home}", .. environment.Select(e => $"{e.Key}={e.Value}"), "dotnet", TestNode.Program, .. arguments]);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run.Out.Split().FirstOrDefault(word => word.StartsWith(Core.Trust.Token.Prefix, StringComparison.Ordinal)) ?? "";
+    }
+
+    private async Task InitializeAsync()
+    {
+        var (data, clock) = (Path.Combine(Kept, "data"), new ShiftedClock(Path.Combine(work, "clock")));
+        var now = clock.Put(Written - TimeProvider.System.GetUtcNow());
+        var admin = await SetUpAsync(Kept, clock.Environment, ["init", "--address", "127.0.0.1", .. Own(StoredJobs.Node, data, FirstPort)]);
+        var conf = Path.Combine(data, "node.conf");
+        await using var node = TestNode.StartWith(StoredJobs.Node, ClientOf(data, FirstPort + 1, admin, now), ["--config", conf], clock.Environment);
+        await node.UntilReadyAsync();
+        await UntilAsync(node, "the token is accepted", async () => (await ItemsAsync(node, "/api/tokens")).Count == 1);
+
+        foreach (var name in (string[])[StoredJobs.OtherNode, Revoked])
+        {
+            var invitation = JsonElement.Parse(await SendAsync(node, HttpMethod.Post, "/api/invitations", """{"roles":"executor"}""")).GetProperty("token");
+            await SetUpAsync(
+                work, clock.Environment, ["join", $"127.0.0.1:{FirstPort + 1}", $"{invitation}", .. Own(name, Path.Combine(work, name), FirstPort + 2)]);
+        }
+
+        await SendAsync(node, HttpMethod.Post, $"/api/nodes/{Revoked}/revoke", "");
+        var token = await SendAsync(node, HttpMethod.Post, "/api/tokens", """{"name":"root","role":"administrator","for":"ever"}""");
+        await File.WriteAllTextAsync(Path.Combine(Kept, "token"), JsonElement.Parse(token).GetProperty("token").GetString());
+        await UntilAsync(node, "the revocation is in the file", () =>
+            Task.FromResult(TrustFolder.Read(TrustFiles.FolderIn(data)).Cluster.Nodes.Any(known => known.RevokedAt is not null)));
+        Assert.Equal(0, await node.TerminateAsync());
+
+        await File.WriteAllTextAsync(conf, (await File.ReadAllTextAsync(conf)).Replace(data, "data", StringComparison.Ordinal));
+        foreach (var folder in Directory.GetDirectories(data).Where(folder => Path.GetFileName(folder) != "trust")) Directory.Delete(folder, recursive: true);
+    }
+
+    // On the real clock, because etcd cannot be given another and checks certificates.
+    private async Task LoseManagedEtcdAsync()
+    {
+        using var alerts = new WebhookReceiver();
+        var (data, none) = (Path.Combine(work, "managed"), new Dictionary<string, string>());
+        string[] settings =
+        [
+            $"dcron.store.etcd.client-port={FirstPort + 2}", $"dcron.store.etcd.peer-port={FirstPort + 3}",
+            $"dcron.alerts.webhook.url={alerts.Address}", "dcron.alerts.outage-grace=1s",
+        ];
+        var admin = await SetUpAsync(
+            work, none,
+            ["init", "--address", "127.0.0.1", "--store", "etcd", .. Own(StoredJobs.Node, data, FirstPort), .. settings.SelectMany(s => new[] { "--set", s })]);
+        var (store, outage) = (new StoreFolder(data), Path.Combine(data, "outage.json"));
+        await using var node = TestNode.StartAsSetUp(StoredJobs.Node, data, ClientOf(data, FirstPort + 1, admin, TimeProvider.System.GetUtcNow()));
+        await node.UntilReadyAsync();
+        await UntilAsync(node, "the node votes", () => Task.FromResult(new KnownMembers(store).Last.Votes));
+        await UntilAsync(node, "the store is healthy", async () => $"{await node.GetAsync("/health/ready")}".Contains("\"store\"", StringComparison.Ordinal));
+
+        var etcd = $"{SidecarProcess.Find(store.Pid)!.Pid}";
+        await ProgramRun.OfAsync(["kill", "-STOP", etcd]);
+        try
+        {
+            await UntilAsync(node, "the outage is recorded", () => Task.FromResult(File.Exists(outage) && !alerts.Taken.IsEmpty));
+            await node.KillAsync();
+        }
+        finally
+        {
+            await ProgramRun.OfAsync(["kill", "-KILL", etcd]);
+        }
+
+        var kept = new StoreFolder(Path.Combine(Kept, "managed"));
+        Directory.CreateDirectory(kept.Root);
+        File.Copy(store.Members, kept.Members);
+        File.Copy(outage, Path.Combine(Kept, "managed", "outage.json"));
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections;
+using System.IO.Compression;
+using System.Text.Json;
+using Dcron.Application.Alerts;
+using Dcron.Core.Alerts;
+using Dcron.Node.Certificates;
+using Dcron.Node.Configuration;
+using Dcron.Storage.EtcdMembers;
+using Dcron.SystemTests.EndToEnd;
+using Microsoft.Extensions.Logging.Abstractions;
+using static Dcron.SystemTests.StoredData.StoredDataMaker;
+
+namespace Dcron.SystemTests.StoredData;
+
+/// <summary>The data folder that release 0.2.0 initialized, and its backup file, work in this release.</summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class StoredFolderSpec : IAsyncLifetime
+{
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string Data => Path.Combine(folder, "data");
+
+    public async ValueTask InitializeAsync() => await ZipFile.ExtractToDirectoryAsync(PathOf("2", StoredFolderMaker.Zip), folder, Cancel);
+
+    public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
+
+    [Fact]
+    public async Task The_JSON_files_are_read_completely()
+    {
+        var nodes = TrustFolder.Read(TrustFiles.FolderIn(Data)).Cluster.Nodes;
+        Assert.Equal(
+            [("bronze", "executor", true), ("golden", "api executor scheduler", false), ("silver", "executor", false)],
+            nodes.Select(node => (node.Name, string.Join(' ', node.Roles.Order(StringComparer.Ordinal)), node.RevokedAt is not null)).Order());
+
+        var managed = Path.Combine(folder, "managed");
+        var members = new KnownMembers(new StoreFolder(managed)).Last;
+        Assert.Equal(($"https://127.0.0.1:{FirstPort + 2}", 1, true, false), (Assert.Single(members.Voters), members.Members, members.Votes, members.Founds));
+        Assert.NotNull(members.Version);
+
+        var config = NodeConfig.Load(["single.conf"], [$"dcron.data-dir={managed}"], new Hashtable());
+        var outages = new OutageState(config.Application, NullLogger<OutageState>.Instance).Book;
+        Assert.Contains(outages.Alerts.Values, alert => alert.Kind is AlertKind.StoreTrouble or AlertKind.NoScheduler);
+        Assert.NotEmpty(outages.Deliveries);
+        Assert.Contains(outages.Watches.Values, watch => !watch.Open.IsEmpty);
+
+        var contexts = await CliRun.OfAsync(["context", "list"], change: CliRun.With(("HOME", folder)));
+        Assert.Contains($"https://127.0.0.1:{FirstPort + 1}", contexts.Out, StringComparison.Ordinal);
+    }
+
+    // The node always starts a year after the folder was written: its own certificate has expired by then, and the authority's never has.
+    [Fact]
+    public async Task The_node_starts_with_its_certificates_and_restores_the_backup()
+    {
+        var (clock, ports) = (new ShiftedClock(Path.Combine(folder, "clock")), FreePorts.Next(2));
+        var now = clock.Put(Written.AddYears(1) - TimeProvider.System.GetUtcNow());
+        string[] settings =
+        [
+            $"dcron.data-dir={Data}", $"akka.remote.dot-netty.tcp.port={ports[0]}", $"dcron.http.port={ports[1]}", "dcron.trash.max-age=36500d",
+            .. StoredJobs.Settings,
+        ];
+        var http = StoredFolderMaker.ClientOf(Data, ports[1], await File.ReadAllTextAsync(Path.Combine(folder, "token"), Cancel), now);
+        await using var node = TestNode.StartWith(
+            StoredJobs.Node, http, ["--config", Path.Combine(Data, "node.conf"), .. settings.SelectMany(s => new[] { "--set", s })], clock.Environment);
+        await node.UntilReadyAsync();
+
+        var revoked = (await ItemsAsync(node, "/api/certificates")).Where(item => item.GetProperty("revokedAt").ValueKind != JsonValueKind.Null);
+        Assert.Equal(StoredFolderMaker.Revoked, Assert.Single(revoked).GetProperty("name").GetString());
+
+        var backup = await File.ReadAllTextAsync(PathOf("2", "backup.json"), Cancel);
+        Assert.Equal("0.2.0", JsonElement.Parse(backup).GetProperty("release").GetString());
+        Assert.All(JsonElement.Parse(backup).GetProperty("contents").EnumerateObject(), kind => Assert.NotEqual(0, kind.Value.GetInt32()));
+        await SendAsync(node, HttpMethod.Post, "/api/backup:restore", backup);
+
+        // The backup was taken from that store. It has neither history nor audit, and a restore cancels backfills and dates pauses anew.
+        await ZipFile.ExtractToDirectoryAsync(PathOf("2", "sqlite.zip"), Path.Combine(folder, "source"), Cancel);
+        var stored = await StoredAnswers.ReadAsync(Path.Combine(folder, "source", "answers.json"));
+        string[] different = ["/api/executions", "/api/alerts", "/audit", "/backfill-held", "/api/pauses"];
+        var saved = stored.Only(path => !different.Any(part => path.Contains(part, StringComparison.Ordinal)));
+        var pauses = (await ItemsAsync(node, "/api/pauses")).Select(pause => pause.GetProperty("reason").GetString());
+        Assert.Equal(["not needed", "the database moves"], pauses.Order(StringComparer.Ordinal));
+        var changed = saved.ChangedIn(await StoredAnswers.AskAsync(node, saved.Paths));
+        Assert.True(changed.Count == 0, string.Join('\n', changed));
+    }
+}

@@ -1,0 +1,82 @@
+namespace Dcron.SystemTests.StoredData;
+
+/// <summary>What is put into a store that is kept: something of every kind that a store holds. <c>&lt;node&gt;</c> is the address of the node itself.</summary>
+internal static class StoredJobs
+{
+    /// <summary>By <c>PUT /api/calendars/{name}</c>.</summary>
+    public static readonly IReadOnlyDictionary<string, string> Calendars = new Dictionary<string, string>
+    {
+        ["holidays"] = """{"description":"Feiertage in Köln","dates":["01-01","2026-12-24","2030-01-02"],"weekly":["sat","sun"],"timezone":"Europe/Berlin"}""",
+        ["nights"] = """{"windows":[{"start":"0 22 * * *","duration":"8h","timezone":"Europe/Berlin"}]}""",
+        ["freeze"] = """{"blackout":true,"appliesTo":{"labels":{"team":"billing"}},"dates":["2030-12-31"]}""",
+    };
+
+    /// <summary>By <c>PUT /api/jobs/{name}</c>. These have run, or do not run, when the store is kept.</summary>
+    public static readonly IReadOnlyDictionary<string, string> Settled = new Dictionary<string, string>
+    {
+        ["full"] =
+            """
+            {"description":"Alles unter /srv, \"täglich\" <b>, =1+1","owner":{"name":"Jörg Weiß","email":"ops@example.org"},"labels":{"empty":"","größe":"XL, rot","team":"billing"},
+             "schedule":"0 3 * * MON-FRI","timezone":"Europe/Berlin","startsAt":"2099-01-01T00:00:00Z","expiresAt":"2100-01-01T00:00:00Z","jitter":"5m","calendars":["holidays","nights"],
+             "onExcluded":"next","overlap":"queue","misfire":{"policy":"all","window":"2h"},"retry":{"attempts":3,"delay":"1s","backoff":1.5,"maxDelay":"1m","jitter":0.25,"otherNode":true},
+             "timeout":"2h","killGrace":"3s","onLost":"rerun","priority":5,"history":{"maxAge":"none"},"target":{"tags":{"dc":"eu"},"place":"least-running","wait":"5m"},
+             "work":{"kind":"shell","command":"echo \"$GREETING\"","shell":"/bin/bash","environment":{"GREETING":"Grüße = \"x\" | y"},"stdin":"a\nb\n","workingDirectory":"/tmp","memoryLimit":"512MiB"}}
+            """,
+        ["revised"] = """{"schedule":"@manually","work":{"kind":"shell","arguments":["/bin/echo","first"]}}""",
+        ["fails"] = """{"schedule":"@manually","retry":{"attempts":2,"delay":"1s"},"work":{"kind":"shell","command":"echo größer; exit 3"}}""",
+        ["times-out"] = """{"schedule":"@manually","timeout":"1s","killGrace":"1s","work":{"kind":"shell","command":"sleep 30"}}""",
+        ["killed"] = """{"schedule":"@manually","timeout":"30m","work":{"kind":"shell","command":"echo begun; sleep 30"}}""",
+        ["copies"] = """{"schedule":"@manually","copyOutput":[{"to":"log"}],"work":{"kind":"shell","command":"echo copied"}}""",
+        ["web"] =
+            """{"schedule":"@manually","work":{"kind":"http","url":"<node>/health","headers":{"X-A":"b"},"expectedStatus":[200,204]}}""",
+        ["foreign"] = """{"schedule":"@manually","work":{"kind":"foreign","executor":"kafka","config":{"topic":"t"},"reason":"Dcron has no kafka"}}""",
+        ["once"] = """{"schedule":"@at 2099-01-31T07:00:00Z","ephemeral":true,"work":{"kind":"noop"}}""",
+        ["at-boot"] = """{"schedule":"@reboot","work":{"kind":"noop"}}""",
+        ["büro-"] = """{"schedule":"0 0 1 1 * | 30 4 13 2 *","timezone":"America/New_York","startsAt":"2099-01-01T00:00:00Z","ignoreBlackouts":true,"work":{"kind":"noop"}}""",
+        ["paused"] = """{"schedule":"@hourly","labels":{"pool":"web"},"work":{"kind":"noop"}}""",
+        ["paused-by-label"] = """{"schedule":"@hourly","labels":{"pool":"moving"},"work":{"kind":"noop"}}""",
+        ["skips"] = """{"schedule":"* * * * * *","overlap":"skip","misfire":{"policy":"skip"},"work":{"kind":"shell","command":"sleep 2.5"}}""",
+        ["backfilled"] = """{"schedule":"0 5 1 1 *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"shell","command":"echo \"due $DCRON_DUE_TIME\""}}""",
+        ["backfill-held"] = """{"schedule":"0 6 1 1 *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
+    };
+
+    /// <summary>By <c>POST /v1/jobs</c>, as Dkron's clients send them.</summary>
+    public static readonly IReadOnlyDictionary<string, string> OfDkron = new Dictionary<string, string>
+    {
+        ["dk-job"] =
+            """
+            {"name":"dk-job","displayname":"Täglicher Bericht für Köln","schedule":"0 30 4 1 1 *","timezone":"Europe/Berlin","owner":"Jörg Weiß","owner_email":"ops@example.org","concurrency":"forbid",
+             "retries":2,"tags":{"dc":"eu:1"},"metadata":{"team":"billing","ort":"Köln"},"executor":"shell","starts_at":"2099-01-01T00:00:00Z",
+             "executor_config":{"command":"echo \"größer\"","shell":"true","env":"LANG=C.UTF-8","timeout":"10m","unknown":"kept"}}
+            """,
+        ["dk-child"] = """{"name":"dk-child","schedule":"@manually","parent_job":"dk-job","executor":"http","executor_config":{"url":"<node>/health","method":"GET"},"processors":{"log":{"forward":"true"}}}""",
+        ["dk-kafka"] = """{"name":"dk-kafka","schedule":"@manually","executor":"kafka","executor_config":{"topic":"t","brokerAddress":"b:9092"}}""",
+    };
+
+    /// <summary>These are in the middle of something when their node is killed.</summary>
+    public static readonly IReadOnlyDictionary<string, string> Pending = new Dictionary<string, string>
+    {
+        ["retries"] = """{"schedule":"@manually","retry":{"attempts":2,"delay":"1h","maxDelay":"1h"},"work":{"kind":"shell","command":"test $DCRON_ATTEMPT = 2"}}""",
+        ["lost"] = """{"schedule":"@manually","timeout":"1h","labels":{"pool":"db"},"work":{"kind":"shell","command":"sleep 120"}}""",
+        ["reruns"] = """{"schedule":"@manually","timeout":"1h","onLost":"rerun","work":{"kind":"shell","command":"test $DCRON_ATTEMPT = 2 || sleep 120"}}""",
+        ["waits"] = """{"schedule":"@manually","labels":{"pool":"db"},"priority":7,"work":{"kind":"noop"}}""",
+        ["nightly"] = """{"schedule":"0 0 * * *","misfire":{"policy":"latest","window":"366d"},"work":{"kind":"noop"}}""",
+        ["root"] = """{"schedule":"@manually","work":{"kind":"noop"}}""",
+        ["extract"] = """{"after":{"jobs":["root"]},"work":{"kind":"noop"}}""",
+        ["stock"] = """{"after":{"jobs":["root"]},"labels":{"pool":"db"},"work":{"kind":"noop"}}""",
+        ["report"] = """{"after":{"jobs":["extract","stock"],"join":"all"},"work":{"kind":"noop"}}""",
+        ["burst"] = """{"schedule":"@manually","work":{"kind":"noop"}}""",
+        ["after-burst"] = """{"after":{"jobs":["burst"],"on":"done"},"work":{"kind":"noop"}}""",
+    };
+
+    public static IEnumerable<string> Names => Settled.Keys.Concat(OfDkron.Keys).Concat(Pending.Keys);
+
+    /// <summary>As for <c>--set</c>: what the node is called that wrote the store, and will be called that reads it.</summary>
+    public static readonly string[] Settings =
+        ["dcron.node.tags.dc=eu", "dcron.history.max-age=0s", "dcron.scheduler.no-node-grace=10m", "dcron.limits.labels.\"pool=db\"=1", "dcron.client.timeout=25s"];
+
+    public const string Node = "golden";
+
+    /// <summary>Was there, was drained, and left.</summary>
+    public const string OtherNode = "silver";
+}

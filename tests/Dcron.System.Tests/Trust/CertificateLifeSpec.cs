@@ -1,0 +1,96 @@
+using Dcron.Core.Primitives;
+using Dcron.Core.Trust;
+using Dcron.Node.Trust;
+using Dcron.SystemTests.EndToEnd;
+using static Dcron.Fixtures.TestMachine;
+
+namespace Dcron.SystemTests.Trust;
+
+/// <summary>Two scheduler nodes and an executor on PostgreSQL, from their joins until the first of them is revoked.</summary>
+public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposable
+{
+    private const string Job = """{"name": "there", "schedule": "@manually", "work": {"kind": "noop"}, "target": {"tags": {"kind": "worker"}}}""";
+
+    private readonly TestMachine a = new("a"), b = new("b"), worker = new("worker");
+
+    [Fact]
+    public async Task A_cluster_outlives_its_certificates_its_first_node_and_its_authority()
+    {
+        await JoinAllAsync();
+        await ComeBackWithExpiredCertificatesAsync();
+        await RevokeTheNodeThatSchedulesAsync();
+
+        // It has never been told of b but by the keeper, and b signs with a key that it got sealed.
+        await worker.StopAsync();
+        Expire(worker, signer: b);
+        await worker.StartAsync();
+        Done(await b.DcronAsync("job apply -f -", Job));
+        Done(await b.DcronAsync("job run there --follow"));
+        Assert.DoesNotContain("Rejected a message from node", a.Log + b.Log + worker.Log, StringComparison.Ordinal);
+        await RevokeANodeThatDoesNotHearOfItAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var machine in new[] { worker, b, a }) await machine.DisposeAsync();
+    }
+
+    private async Task JoinAllAsync()
+    {
+        var token = TokenIn(await a.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
+        await a.StartAsync();
+        Done(await worker.JoinAsync(a.Address, await a.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
+        Done(await b.JoinAsync(a.Address, await a.InviteAsync()));
+        Done(await b.DcronAsync($"context add ours https://{b.Address} --token-file -", token));
+        Assert.DoesNotMatch("(?i)password=", await File.ReadAllTextAsync(Path.Combine(worker.Data, "node.conf")));
+    }
+
+    private async Task ComeBackWithExpiredCertificatesAsync()
+    {
+        await a.StopAsync();
+        foreach (var machine in new[] { a, b, worker }) Expire(machine, signer: a);
+        var waiting = worker.StartAsync();
+        await worker.UntilLoggedAsync("Waiting for a new certificate");
+        await a.StartAsync();
+        await Task.WhenAll(waiting, b.StartAsync());
+    }
+
+    private async Task RevokeTheNodeThatSchedulesAsync()
+    {
+        var old = CertificateAuthority.FromPem(await File.ReadAllTextAsync(a.TrustFile("authority.pem")));
+        var revoked = await b.DcronAsync("node revoke a --timeout 2m");
+        Assert.Matches("(?s)the CA is being rotated.*store's password", revoked.Error);
+        await b.UntilAsync("has a new authority", () => Task.FromResult(new[] { b, worker }.All(m => m.Config.Trust!.Fingerprint != old.Fingerprint)));
+
+        var minted = Pem.WithKey(old.IssuePem(b.Config.Trust!.Identity, [], TimeProvider.System.GetUtcNow(), CertificateAuthority.Lifetime));
+        Assert.Matches("an untrusted CA", worker.Config.Trust!.Check(minted).Refusal);
+        // By the token of the old authority.
+        Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", Done(await b.DcronAsync("node certificates")));
+        await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
+        await a.StopAsync();
+        Assert.Matches("was revoked", (await Assert.ThrowsAsync<StartException>(() => a.StartAsync())).Message);
+    }
+
+    private async Task RevokeANodeThatDoesNotHearOfItAsync()
+    {
+        var patience = TimeSpan.FromMinutes(1);
+        await worker.StopAsync();
+        Assert.Null(await RevocationNotice.AskIfRevokedAsync(worker.Config, patience));
+
+        Done(await b.DcronAsync("node revoke worker --timeout 2m"));
+
+        Assert.Null(TrustAgent.RevocationOf(worker.Config));
+        await worker.UntilAsync("is told when it asks", async () =>
+            (await RevocationNotice.AskIfRevokedAsync(worker.Config, patience))?.EndsWith("join with a new invitation.", StringComparison.Ordinal) == true);
+        Assert.Matches("unless .* revoked", RevocationNotice.AdviceTo(worker.Config));
+    }
+
+    private static void Expire(TestMachine machine, TestMachine signer)
+    {
+        var text = File.ReadAllText(machine.TrustFile("node.pem"));
+        using var key = Pem.Key(text);
+        var (own, authority) = (Pem.WithKey(text), CertificateAuthority.FromPem(File.ReadAllText(signer.TrustFile("authority.pem"))));
+        var expired = authority.Issue(own.PublicKey, NodeIdentity.Of(own)!, [], TimeProvider.System.GetUtcNow().AddDays(-100), CertificateAuthority.Lifetime);
+        File.WriteAllText(machine.TrustFile("node.pem"), Pem.Of(expired, key));
+    }
+}

@@ -1,0 +1,87 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Dcron.Core.Trust;
+using Microsoft.Extensions.Time.Testing;
+using static Dcron.Fixtures.TestMachine;
+
+namespace Dcron.SystemTests.Trust;
+
+public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IAsyncDisposable
+{
+    private readonly TestMachine first = node.Machine;
+    private readonly TestMachine next = new("n" + Guid.NewGuid().ToString("n"));
+
+    [Fact]
+    public async Task Has_all_that_it_had_when_it_was_open()
+    {
+        Assert.Matches("(?s)is in use by another process.*This cluster is unauthenticated", node.SaidWhileOpen);
+        Assert.Single((await first.JsonAsync("job list")).EnumerateArray());
+        Assert.Matches("first.*dc=eu", Done(await first.DcronAsync("node list")));
+    }
+
+    [Fact]
+    public async Task Is_known_to_the_command_line_by_nothing_but_a_token()
+    {
+        Assert.Equal("", await ComplaintAsync(node.Token));
+        Assert.Matches("not trusted.*Set DCRON_TOKEN", await ComplaintAsync(""));
+        Assert.Matches("the request was not sent.*another cluster", await ComplaintAsync(Token.New("api", Fingerprints.Of("other"u8)).Text));
+        Assert.Matches("truncated", await ComplaintAsync(node.Token[..^3]));
+        Assert.Matches("is an invitation", await ComplaintAsync(await first.InviteAsync()));
+        Assert.Matches("(?s)401.*DCRON_TOKEN", await ComplaintAsync("", ("DCRON_CA_FILE", first.TrustFile("authorities.pem"))));
+        next.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-2));
+        Assert.Matches("not valid before.*this machine's time is", await ComplaintAsync(node.Token));
+    }
+
+    [Fact]
+    public async Task Is_asked_with_the_token_of_the_environment_before_that_of_the_context()
+    {
+        var viewer = TokenIn(await first.DcronAsync("token create looks --role viewer"));
+
+        Assert.Matches("403", (await first.DcronAsync("node invite", "", ("DCRON_TOKEN", viewer))).Error);
+    }
+
+    [Fact]
+    public async Task Takes_a_new_administrators_token_while_it_runs() =>
+        Assert.Equal("", await ComplaintAsync(TokenIn(await first.DcrondAsync("admin-token", "--data-dir", first.Data))));
+
+    [Theory]
+    [InlineData("node invite --roles scheduler", "SQLite.*dcron store copy")]
+    [InlineData("node invite --roles boss --for 31d", "(?s)roles: must be.*for: must be")]
+    [InlineData("node revoke first", "Send the request to another node")]
+    [InlineData("node revoke nobody", "dcron node certificates")]
+    public async Task Says_why_it_refuses(string line, string said) => Assert.Matches(said, (await first.DcronAsync(line)).Error);
+
+    [Fact]
+    public async Task Bounds_headers_bodies_and_slow_requests()
+    {
+        const string post = "POST /trust/join HTTP/1.1\r\nHost: first\r\n";
+
+        var statuses = await Task.WhenAll(
+            StatusOfAsync($"{post}X-Long: {new string('x', 33_000)}\r\n\r\n"),
+            StatusOfAsync($"{post}Content-Length: 17000\r\n\r\n"),
+            StatusOfAsync($"{post}Content-Length: 2\r\n\r\n{{}}"),
+            StatusOfAsync($"{post}Content-Length: 100\r\n\r\n{{"),
+            StatusOfAsync(post));
+
+        Assert.Equal(["431", "413", "400", "408", "408"], statuses);
+    }
+
+    public ValueTask DisposeAsync() => next.DisposeAsync();
+
+    private async Task<string> ComplaintAsync(string token, params (string, string)[] more) =>
+        (await next.DcronAsync($"node certificates --endpoint https://{first.Address}", "", [("DCRON_TOKEN", token), .. more])).Error;
+
+    private async Task<string> StatusOfAsync(string request)
+    {
+        using var tcp = new TcpClient("127.0.0.1", first.HttpPort);
+        await using var tls = new SslStream(tcp.GetStream());
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPemFile(first.TrustFile("authorities.pem"));
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "localhost", CertificateChainPolicy = policy });
+        await tls.WriteAsync(Encoding.ASCII.GetBytes(request));
+        using var answer = new StreamReader(tls);
+        return (await answer.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System))!.Split(' ')[1];
+    }
+}

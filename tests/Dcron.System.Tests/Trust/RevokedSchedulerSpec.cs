@@ -1,0 +1,46 @@
+using Dcron.Core.Primitives;
+using Dcron.SystemTests.EndToEnd;
+using static Dcron.Fixtures.TestMachine;
+
+namespace Dcron.SystemTests.Trust;
+
+/// <summary>A scheduler node that was revoked while it was off, and so still believes its old trust files.</summary>
+public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDisposable
+{
+    private readonly TestMachine good = new("good"), revoked = new("revoked");
+
+    [Fact]
+    public async Task It_exits_instead_of_founding_or_joining_a_cluster()
+    {
+        Done(await good.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
+        await good.StartAsync();
+        Done(await revoked.JoinAsync(good.Address, await good.InviteAsync()));
+        var staleTrust = await File.ReadAllTextAsync(revoked.TrustFile("cluster.json"), TestContext.Current.CancellationToken);
+        Done(await good.DcronAsync("node revoke revoked --timeout 2m"));
+        await good.UntilLoggedAsync("has a new certificate authority");
+
+        await good.StopAsync();
+        await ExitsAsRevokedAsync();
+        Assert.Contains("was revoked", (await Assert.ThrowsAsync<StartException>(() => revoked.StartAsync())).Message, StringComparison.Ordinal);
+
+        await good.StartAsync();
+        await File.WriteAllTextAsync(revoked.TrustFile("cluster.json"), staleTrust, TestContext.Current.CancellationToken);
+        await ExitsAsRevokedAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await revoked.DisposeAsync();
+        await good.DisposeAsync();
+    }
+
+    private async Task ExitsAsRevokedAsync()
+    {
+        await using var node = TestNode.StartAsSetUp("revoked", revoked.Data, new HttpClient());
+
+        Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
+        Assert.Contains("The node revoked was revoked", node.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("Forming a new cluster", node.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("Joining the existing cluster", node.Log, StringComparison.Ordinal);
+    }
+}

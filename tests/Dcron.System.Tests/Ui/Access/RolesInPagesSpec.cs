@@ -1,0 +1,103 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.SystemTests.SignIn;
+
+namespace Dcron.SystemTests.Ui.Access;
+
+/// <summary>Role by label by page, each caller in one circuit, and all that the node sends over it.</summary>
+[Collection(ClosedCluster.Name)]
+public sealed class RolesInPagesSpec(ClosedCluster cluster)
+{
+    // What a page says when it has read all that it shows, and what it offers to whom.
+    private static readonly Dictionary<string, (string Says, (string Words, Right Right)[] Offers)> Pages = new()
+    {
+        ["/"] = ("failed since yesterday", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
+        ["/alerts"] = ("No channels configured", [("New silence", Right.Operate), ("Channels", Right.SeeAll)]),
+        ["/alerts/channels"] = ("Notification channels", []),
+        ["/audit"] = ("token.create", []),
+        ["/changes"] = ("Undo skips anything", []),
+        ["/calendars"] = ("Days and time windows", [("New calendar", Right.EditAll)]),
+        ["/calendars/{Name}"] = ("This calendar does not exist", [("Save", Right.EditAll)]),
+        ["/cluster"] = ("Term history", []),
+        ["/deleted"] = ("web-old", [("Restore", Right.Edit)]),
+        ["/executions/{Name}"] = ("web-output", [("Run again", Right.Operate)]),
+        ["/import"] = ("Import jobs", []),
+        ["/jobs"] = ("Recent runs", [("New job", Right.Edit), ("Import", Right.Edit), ("Select web-shop", Right.Operate)]),
+        ["/jobs/{Name}"] = ("job.put", [("Run now", Right.Operate), ("Pause", Right.Operate), ("Edit", Right.Edit), ("More", Right.Edit)]),
+        ["/jobs/{Name}/edit"] = ("No changes yet", []),
+        ["/me"] = ("Command-line login", [("Sign out", Right.See)]),
+        ["/new"] = ("Create job", []),
+        ["/night"] = ("Each scheduled run is counted once", []),
+        ["/nodes"] = ("Valid until", [("Drain", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]),
+        ["/not-found"] = ("There is no page at this URL", []),
+        ["/spread"] = ("in the busiest minute", []),
+        ["/pauses"] = ("Which jobs are paused", [("Pause by label", Right.Operate), ("Pause all jobs", Right.EditAll)]),
+        ["/queue"] = ("No concurrency limits", []),
+        ["/runs"] = ("Manual runs are not shown", []),
+        ["/search"] = ("Text to find", []),
+        ["/timeline"] = ("web-shop", []),
+        ["/tokens"] = ("this browser", [("New token", Right.OwnTokens)]),
+        ["/wall"] = ("nodes up", []),
+    };
+
+    [Fact]
+    public async Task Each_is_sent_and_offered_what_is_theirs_and_nothing_else()
+    {
+        // It keeps what is watched for all jobs alive while the others look.
+        await using var all = await cluster.OpenAsync("", cluster.AdminToken);
+        await all.UntilSaysAsync("db-payroll");
+        await using var page = await cluster.OpenAsync();
+        var sent = page.Record();
+
+        foreach (var role in Enum.GetValues<Role>())
+            foreach (var team in new[] { null, "web" })
+            {
+                var caller = new Caller(CallerKind.Token, $"{role.Word()}-{team}", role, team is null ? [] : [new JobLabel("team", team)]);
+                await cluster.SignInAsync(page, await cluster.TokenAsync(caller.Name, role.Word(), team));
+                await page.GoAsync("not-found");
+                sent.Clear();
+                foreach (var (route, right) in PageRights.Rows) await VisitAsync(page, caller, route, right!.Value);
+                foreach (var other in new[] { "db-payroll", "db-old" }) WasSent(other, !caller.IsLimited);
+
+                await page.MoveAsync("jobs/db-payroll?tab=definition", caller.IsLimited ? "Job not found" : "job.put");
+                await page.MoveAsync("executions/" + cluster.Runs["db"], caller.IsLimited ? "Execution not found" : "db-output");
+                WasSent("db-output", !caller.IsLimited);
+                WasSent("web-value", role >= Role.Editor);
+                WasSent("db-value", role >= Role.Editor && !caller.IsLimited);
+
+                void WasSent(string text, bool expected) =>
+                    Assert.True(string.Concat(sent).Contains(text, StringComparison.Ordinal) == expected, $"{text} to {caller.Standing}: not {expected}");
+            }
+    }
+
+    [Fact]
+    public async Task The_first_picture_of_a_page_keeps_to_the_same()
+    {
+        using var viewer = cluster.Visitor();
+        await viewer.SignInAsync(await cluster.TokenAsync("first-picture", "viewer", "web"));
+
+        foreach (var (route, right) in PageRights.Rows)
+        {
+            var answer = (await viewer.GetAsync(Address(route))).Is(right is Right.See or Right.OwnTokens ? 200 : 403);
+            Assert.DoesNotMatch("db-payroll|db-old|web-value", answer.Text);
+        }
+    }
+
+    private async Task VisitAsync(UiPage page, Caller caller, string route, Right right)
+    {
+        await page.MoveAsync(Address(route), caller.May(right) ? Pages[route].Says : "Not allowed");
+        if (Pages[route].Offers.Length == 0) return;
+        var offered = await page.Page.EvaluateAsync<string[]>(
+            "[...document.querySelectorAll('a, button, input')].map(e => e.ariaLabel ?? e.textContent.trim())");
+        foreach (var (words, needed) in Pages[route].Offers)
+            Assert.True(offered.Contains(words) == caller.May(needed), $"{route} offers {caller.Standing}: {string.Join(", ", offered)}. Wrong: {words}");
+    }
+
+    private string Address(string route) => route switch
+    {
+        "/executions/{Name}" => "/executions/" + cluster.Runs["web"],
+        "/jobs/{Name}" => "/jobs/web-shop?tab=definition",
+        "/timeline" => $"/timeline?hour={TimeProvider.System.GetUtcNow().AddDays(2):yyyy-MM-dd}T03:00Z",
+        _ => route.Replace("{Name}", "web-shop", StringComparison.Ordinal),
+    };
+}

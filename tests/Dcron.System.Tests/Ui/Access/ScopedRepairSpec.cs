@@ -1,0 +1,51 @@
+using System.Net.Http.Json;
+using Dcron.SystemTests.SignIn;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Ui.Access;
+
+[Collection(ClosedCluster.Name)]
+public sealed class ScopedRepairSpec(ClosedCluster cluster)
+{
+    [Fact]
+    public async Task A_caller_with_a_label_scope_sees_no_name_of_another_teams_step()
+    {
+        (string Name, string Team, string? After)[] jobs = [("hr-secret", "hr", null), ("shop-load", "shop", "hr-secret"), ("shop-mail", "shop", "shop-load")];
+        foreach (var (name, team, parent) in jobs)
+        {
+            var (schedule, after) = (parent is null ? "@manually" : null, parent is null ? null : new { jobs = new[] { parent } });
+            var job = new { schedule, after, labels = new { team }, work = new { kind = "shell", command = "false" } };
+            (await cluster.Admin.SendAsync(HttpMethod.Put, $"/api/jobs/{name}", JsonContent.Create(job))).Is(201);
+        }
+
+        var run = await cluster.Admin.SendAsync(HttpMethod.Post, "/api/jobs/hr-secret/run", JsonContent.Create(new { }));
+        var address = "executions/" + run.Location.Split('/')[^1].Replace("hr-secret", "shop-mail", StringComparison.Ordinal);
+        await Until.TrueAsync("the last step is skipped", async () => (await cluster.Admin.GetAsync("/api/" + address)).Status == 200);
+        await using var page = await cluster.OpenAsync();
+        var sent = page.Record();
+        await cluster.SignInAsync(page, await cluster.TokenAsync("shop-operator", "operator", "shop"));
+        await page.GoAsync(address);
+
+        await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("an upstream job outside your label scope did not succeed");
+        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["1 upstream not shown", "shop-mail"]);
+        await Expect(page.Page.Locator(".cause-acts button")).ToHaveCountAsync(0);
+        await page.MoveAsync("runs?job=shop-mail", "Manual runs are not shown");
+        Assert.DoesNotContain("hr-secret", string.Concat(sent), StringComparison.Ordinal);
+        await page.MoveAsync("runs?job=hr-secret", "No jobs found");
+        await page.MoveAsync("", "failed since yesterday");
+        await Expect(page.Page.Locator(".channel-hint")).ToHaveCountAsync(0);
+        foreach (var (name, _, _) in Enumerable.Reverse(jobs)) await cluster.Admin.SendAsync(HttpMethod.Delete, $"/api/jobs/{name}");
+    }
+
+    [Fact]
+    public async Task An_administrator_is_told_that_no_channel_is_configured()
+    {
+        await using var page = await cluster.OpenAsync("", cluster.AdminToken);
+
+        await page.UntilSaysAsync("No notification channel is configured");
+        await page.AssertEveryLookAsync("now-no-channel");
+        await page.Named(AriaRole.Link, "Set up alerts").ClickAsync();
+        await page.UntilAtAsync("alerts/channels");
+    }
+}

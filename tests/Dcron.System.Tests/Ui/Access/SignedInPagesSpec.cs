@@ -1,0 +1,183 @@
+using Dcron.SystemTests.SignIn;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Ui.Access;
+
+/// <summary>What people do in a browser where they are asked who they are.</summary>
+[Collection(ClosedCluster.Name)]
+public sealed class SignedInPagesSpec(ClosedCluster cluster)
+{
+    [Fact]
+    public async Task An_administrator_comes_by_the_provider_sees_to_tokens_and_nodes_finds_it_in_the_audit_and_signs_out()
+    {
+        await using var page = await cluster.OpenAsync();
+        await page.Page.GotoAsync("tokens");
+        // The first visit is loaded once more, in the zone of the browser.
+        await Expect(page.Page.Locator("html")).ToHaveAttributeAsync("data-zone", "Europe/Berlin");
+        await LookAsync(page, "sign-in");
+        await page.Named(AriaRole.Link, "Sign in with Example SSO").ClickAsync();
+        await page.Named(AriaRole.Link, "ada").ClickAsync();
+        await page.UntilLiveAsync();
+
+        await MakeAndRevokeATokenAsync(page);
+        await InviteAndRevokeANodeAsync(page);
+        await ReadTheAuditAsync(page);
+
+        await page.Named(AriaRole.Link, "Signed in as ada").ClickAsync();
+        await ClickAsync(page, "Show a login token");
+        await LogInAndOutAsync(await page.Page.Locator("code:has-text('dcron_cli_')").InnerTextAsync());
+        await LookAsync(page, "me");
+        await ClickAsync(page, "Sign out");
+        await page.UntilSaysAsync("You have signed out.");
+    }
+
+    [Fact]
+    public async Task An_editor_stays_within_their_labels_and_finds_the_draft_again_after_a_revocation()
+    {
+        await using var page = await cluster.OpenAsync("new", await cluster.TokenAsync("drafter", "editor", "web"));
+        var yaml = page.Page.Locator(".yaml textarea");
+        Assert.Contains("labels:\n  team: web", await yaml.InputValueAsync(), StringComparison.Ordinal);
+        const string Draft = "name: drafted\nlabels: {team: db}\nschedule: '@yearly'\nwork: {kind: shell, command: 'true'}\n";
+        await yaml.FillAsync(Draft);
+        await Expect(page.Page.GetByLabel("Name").First).ToHaveValueAsync("drafted");
+        await ClickAsync(page, "Create job");
+        await page.UntilSaysAsync("'drafter' has the role editor of jobs with team=web");
+
+        (await cluster.Admin.SendAsync(HttpMethod.Delete, cluster.Second + "/api/tokens/drafter")).Is(200);
+        await page.UntilAtAsync("sign-in?to=%2Fnew&session=ended");
+        await page.Page.GetByLabel("API token").FillAsync(await cluster.TokenAsync("db-drafter", "editor", "db"));
+        await ClickAsync(page, "Sign in with token");
+        await Expect(yaml).ToHaveValueAsync(Draft);
+        await ClickAsync(page, "Create job");
+        await page.UntilAtAsync("jobs/drafted");
+
+        await page.MoveAsync("jobs/drafted?tab=definition", "revision 1");
+        await Expect(page.Page.Locator(".audit li")).ToContainTextAsync("db-drafter");
+        await ClickAsync(page, "What changed");
+        await page.UntilSaysAsync("+ name: drafted");
+        await LookAsync(page, "job-audit");
+    }
+
+    [Fact]
+    public async Task A_page_is_emptied_when_its_sign_in_expires_also_where_the_browser_stays()
+    {
+        await using var page = await cluster.OpenAsync("jobs", await cluster.TokenAsync("brief", "viewer"));
+        await page.Page.EvaluateAsync("() => { dcron.ended = () => {}; }");
+        await page.UntilSaysAsync("web-shop");
+
+        cluster.Expire("brief");
+
+        await page.UntilSaysAsync("Your session has ended.");
+        await Expect(page.Page.Locator("main")).ToHaveCountAsync(0);
+    }
+
+    [Fact]
+    public async Task A_page_that_has_lost_its_connection_comes_back_as_who_is_signed_in_then()
+    {
+        await using var page = await cluster.OpenAsync("me", cluster.AdminToken);
+        page.MayComplain = true;
+
+        await cluster.SignInAsync(page, await cluster.TokenAsync("next-one", "viewer"));
+        await page.Page.EvaluateAsync("() => { Blazor._internal.forceCloseConnection(); }");
+        await page.UntilSaysAsync("next-one");
+        await page.UntilLiveAsync();
+
+        await page.Page.Context.ClearCookiesAsync();
+        await page.Page.EvaluateAsync("() => { Blazor._internal.forceCloseConnection(); }");
+        await page.UntilAtAsync("sign-in?to=%2Fme");
+    }
+
+    private async Task MakeAndRevokeATokenAsync(UiPage page)
+    {
+        await ClickAsync(page, "New token");
+        await ClickAsync(page, "Create token");
+        await page.UntilSaysAsync("The name must be");
+        await page.Named(AriaRole.Textbox, "Name").FillAsync("deploy");
+        await page.Named(AriaRole.Textbox, "Restrict to jobs").FillAsync("team=web");
+        await page.Named(AriaRole.Combobox, "Role").SelectOptionAsync("Editor");
+        await LookAsync(page, "new-token");
+        await ClickAsync(page, "Create token");
+        using var program = cluster.Visitor(bearer: await page.Page.Locator(".once code").InnerTextAsync());
+        Assert.Equal("token deploy editor team=web", await program.WhoAsync());
+        await ClickAsync(page, "Done");
+
+        await ClickAsync(page, "Revoke deploy");
+        await ClickAsync(page, "Yes, revoke");
+        await Expect(page.Page.Locator("tr:has-text('deploy')")).ToContainTextAsync("Revoked");
+        (await program.GetAsync("/api/whoami")).Is(401, "was revoked");
+        await LookAsync(page, "tokens");
+    }
+
+    private async Task InviteAndRevokeANodeAsync(UiPage page)
+    {
+        await page.Named(AriaRole.Link, "Nodes").ClickAsync();
+        await ClickAsync(page, "Invite a node");
+        await page.Named(AriaRole.Checkbox, "scheduler").CheckAsync();
+        await ClickAsync(page, "Create invitation");
+        await page.UntilSaysAsync("SQLite");
+        await LookAsync(page, "invite", dark: true);
+        await page.Named(AriaRole.Checkbox, "scheduler").UncheckAsync();
+        await ClickAsync(page, "Create invitation");
+        await cluster.JoinAsync("third", await page.Page.Locator(".once code").InnerTextAsync());
+        await ClickAsync(page, "Done");
+
+        await ClickAsync(page, "Revoke third");
+        await ClickAsync(page, "Yes, revoke");
+        await Expect(page.Page.Locator("tr:has-text('third')")).ToContainTextAsync("Revoked");
+        await LookAsync(page, "certificates", dark: true);
+    }
+
+    private static async Task ReadTheAuditAsync(UiPage page)
+    {
+        await page.MoveAsync("audit", "node.revoke");
+        await LookAsync(page, "audit", dark: true);
+        await page.Named(AriaRole.Textbox, "User").FillAsync("ada");
+        await page.Named(AriaRole.Textbox, "Action").FillAsync("token.create");
+        await page.Page.GetByLabel("From").FillAsync("2020-01-01");
+        await ClickAsync(page, "Show");
+        await page.UntilAtAsync("audit?who=ada&action=token.create&from=2020-01-01");
+        await Expect(page.Page.Locator(".audit .what a")).ToHaveTextAsync(["token/deploy"]);
+
+        var export = await page.Page.RunAndWaitForDownloadAsync(() => page.Named(AriaRole.Link, "Export CSV").ClickAsync());
+        Assert.Contains("token/deploy", Assert.Single((await File.ReadAllLinesAsync(await export.PathAsync()))[1..]), StringComparison.Ordinal);
+    }
+
+    private async Task LogInAndOutAsync(string token)
+    {
+        await RunAsync($"context add first {cluster.First} --token-file -", cluster.AdminToken, 0, "added first");
+        await RunAsync("logout", "", 2, "Not signed in with this context");
+        await RunAsync("login --context first", token, 2, "Signing in would replace");
+        await RunAsync("login", token[..^1], 2, "The token is truncated");
+        await RunAsync("login", cluster.AdminToken, 2, "Not a login token");
+        await RunAsync($"login {cluster.First}", token + "\n", 0, "signed in as ada, administrator, until");
+        await RunAsync("whoami", "", 0, "ada");
+        await RunAsync("logout", "", 0, "signed out of 127.0.0.1");
+        await RunAsync("whoami", "", 1, "was revoked");
+        await RunAsync("logout", "", 0, "signed out");
+        await RunAsync("whoami --context first", "", 0, "admin");
+
+        async Task RunAsync(string line, string input, int exitCode, string says)
+        {
+            var home = CliRun.With(("XDG_CONFIG_HOME", Path.Combine(cluster.Folder, "ada")));
+            var run = await CliRun.OfAsync(line.Split(' '), input, change: terminal => home(terminal) with { Clock = TimeProvider.System });
+            Assert.True(run.ExitCode == exitCode && (run.Out + run.Error).Contains(says, StringComparison.Ordinal), $"dcron {line}: {run}");
+        }
+    }
+
+    private static Task ClickAsync(UiPage page, string button) => page.Named(AriaRole.Button, button).ClickAsync();
+
+    // A run of axe is dear, and these pages are made of the same parts: so some are looked at in the dark, the others in the light.
+    private static async Task LookAsync(UiPage page, string name, bool dark = false)
+    {
+        var colours = dark ? "dark" : "light";
+        await page.Page.EmulateMediaAsync(new() { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light, ReducedMotion = ReducedMotion.Reduce });
+        await Expect(page.Page.Locator("html")).ToHaveCSSAsync("--mud-native-html-color-scheme", colours);
+        await page.Page.SetViewportSizeAsync(390, 900);
+        Assert.InRange(await page.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), 0, 390);
+        await page.Page.SetViewportSizeAsync(1440, 900);
+        await page.ShootAsync($"{name}-1440-{colours}");
+        await page.AssertAccessibleAsync();
+        await page.Page.EvaluateAsync("() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = ''; }");
+    }
+}

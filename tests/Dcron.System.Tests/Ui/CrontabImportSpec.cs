@@ -1,0 +1,45 @@
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+[Collection(UiCollection.Name)]
+public sealed class CrontabImportSpec(UiCluster ui)
+{
+    [Fact]
+    public async Task A_line_updates_the_job_that_an_earlier_release_named_after_its_shell()
+    {
+        const string Line = "0 3 29 2 * /bin/bash -l -c 'rake db:clean'";
+        var (node, former) = (ui.Cluster.Nodes[0], Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value);
+        await node.PutJobAsync(former, new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
+        await using var page = await ui.OpenAsync($"jobs/{former}");
+        await page.UntilSaysAsync("0 3 29 2 *");
+        await page.GoAsync("import");
+
+        await page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)").FillAsync(Line);
+
+        await page.UntilSaysAsync("Updates the existing job");
+        (await node.Http.DeleteAsync($"/api/jobs/{former}")).EnsureSuccessStatusCode();
+    }
+
+    [Fact]
+    public async Task The_time_zone_of_the_viewer_does_not_move_an_existing_job()
+    {
+        var node = ui.Cluster.Nodes[0];
+        await node.PutJobAsync("zone-kept", new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
+        await using var page = await ui.OpenAsync("jobs/zone-kept");
+        await page.UntilSaysAsync("0 3 29 2 *");
+        await page.GoAsync("import");
+        var crontab = page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)");
+        var updates = page.Page.GetByText("Updates the existing job");
+
+        await crontab.FillAsync("# dcron: name=zone-kept\n0 3 29 2 * uptime");
+        await Assertions.Expect(updates).ToBeVisibleAsync();
+        await crontab.FillAsync("# dcron: name=zone-kept\n0 3 29 2 * date");
+        await Assertions.Expect(page.Page.Locator(".preview code")).ToHaveTextAsync("date");
+        await Assertions.Expect(updates).ToBeHiddenAsync();
+
+        await page.EnterAsync("Time zone of the source host", "Asia/Tokyo");
+        await Assertions.Expect(updates).ToBeVisibleAsync();
+        (await node.Http.DeleteAsync("/api/jobs/zone-kept")).EnsureSuccessStatusCode();
+    }
+}

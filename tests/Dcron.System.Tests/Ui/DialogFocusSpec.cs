@@ -1,0 +1,73 @@
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Ui;
+
+/// <summary>A slow connection: the node hears nothing from the moment that a dialog appears until the test has used the dialog.</summary>
+[Collection(UiCollection.Name)]
+public sealed class DialogFocusSpec(UiCluster ui)
+{
+    private const string HoldMessagesOnceADialogAppears = """
+        () => {
+          const [send, held] = [WebSocket.prototype.send, []];
+          WebSocket.prototype.send = function (data) {
+            if (document.querySelector('.mud-dialog')) held.push([this, data.slice(0)]); else send.call(this, data);
+          };
+          window.release = () => { WebSocket.prototype.send = send; for (const [socket, data] of held) socket.send(data); };
+        }
+        """;
+
+    [Theory]
+    [InlineData("Identify yourself")]
+    [InlineData("Pause by label")]
+    public async Task The_focus_stays_where_the_user_put_it_and_returns_when_the_dialog_closes(string opener)
+    {
+        await using var page = await ui.OpenAsync("pauses");
+        await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
+        await page.Named(AriaRole.Button, opener).PressAsync("Enter");
+        await page.Named(AriaRole.Button, "Cancel").FocusAsync();
+
+        await ReleaseAsync(page);
+
+        await Expect(page.Named(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
+        await page.Page.Keyboard.PressAsync("Enter");
+        await Expect(page.Page.GetByRole(AriaRole.Dialog)).ToBeHiddenAsync();
+        await Expect(page.Named(AriaRole.Button, opener)).ToBeFocusedAsync();
+    }
+
+    [Theory]
+    [InlineData("Pause by label", "Label")]
+    [InlineData("Pause all jobs", "Reason")]
+    public async Task A_form_takes_keys_as_soon_as_it_appears(string opener, string field)
+    {
+        await using var page = await ui.OpenAsync("pauses");
+        await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
+        await page.Named(AriaRole.Button, opener).PressAsync("Enter");
+        await page.Page.GetByRole(AriaRole.Dialog).WaitForAsync();
+
+        await page.Page.Keyboard.TypeAsync("team=billing");
+
+        Assert.Equal("team=billing", await page.Page.GetByRole(AriaRole.Dialog).GetByLabel(field).First.InputValueAsync());
+    }
+
+    [Fact]
+    public async Task A_closing_menu_does_not_take_the_focus_from_its_dialog()
+    {
+        await using var page = await ui.OpenAsync("jobs/clean-up");
+        await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
+        await page.Named(AriaRole.Button, "More").ClickAsync();
+        await page.Page.Locator(".mud-menu-item", new() { HasText = "Delete" }).ClickAsync();
+        await page.Named(AriaRole.Button, "Cancel").FocusAsync();
+
+        await ReleaseAsync(page);
+
+        await Expect(page.Named(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
+    }
+
+    // Each change of the theme is a round trip that leaves the focus alone. Setting up a dialog takes fewer than these.
+    private static async Task ReleaseAsync(UiPage page)
+    {
+        await page.Page.EvaluateAsync("release()");
+        for (var trip = 0; trip < 6; trip++) await page.UseThemeAsync(dark: trip % 2 == 0);
+    }
+}

@@ -1,0 +1,38 @@
+using System.Net.Http.Json;
+using Dcron.SystemTests.EndToEnd;
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+/// <summary>The jobs of a running Dkron are copied by the web UI. The Dkron is a Dcron that speaks as one, below <c>/v1</c>.</summary>
+[Collection(UiCollection.Name)]
+public sealed class DkronImportSpec(UiCluster ui)
+{
+    [Fact]
+    public async Task Copies_the_jobs_of_a_running_Dkron_paused_after_showing_them()
+    {
+        await using var old = await OneNode.StartAsync();
+        foreach (var (name, schedule) in (ValueTuple<string, string>[])[("old-nightly", "0 0 3 * * *"), ("old-hourly", "@hourly")])
+        {
+            using var answer = await old.Process.Http.PostAsJsonAsync("/v1/jobs", new { name, schedule, executor = "shell", executor_config = new { command = "echo from the old one" } });
+            Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+        }
+
+        await using var page = await ui.OpenAsync("import");
+        await page.Page.GetByLabel("Dkron URL").FillAsync("http://127.0.0.1:1");
+        await page.Named(AriaRole.Button, "Preview jobs").ClickAsync();
+        await Assertions.Expect(page.Page.Locator(".mud-input-error").First).ToBeVisibleAsync();
+        await page.Page.GetByLabel("Dkron URL").FillAsync(old.Process.Http.BaseAddress!.ToString());
+        await page.Named(AriaRole.Button, "Preview jobs").ClickAsync();
+        await Assertions.Expect(page.Page.GetByRole(AriaRole.Cell, new PageGetByRoleOptions { Name = "old-nightly" })).ToBeVisibleAsync();
+        await page.ShootAsync("import-dkron-1440-light");
+        await page.AssertAccessibleAsync();
+
+        await page.Named(AriaRole.Button, "Copy 2 jobs").ClickAsync();
+        await page.Named(AriaRole.Button, "Go to jobs").ClickAsync();
+        await Assertions.Expect(page.Page).ToHaveURLAsync(new Uri(ui.Cluster.Nodes[0].Http.BaseAddress!, "jobs").ToString());
+
+        var copied = await ui.Cluster.Nodes[0].GetAsync("/api/jobs/old-nightly");
+        Assert.Equal(("0 0 3 * * *", "paused"), (copied.GetProperty("schedule").GetString(), copied.GetProperty("state").GetString()));
+    }
+}

@@ -1,0 +1,66 @@
+using Dcron.Ui.Layout;
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+/// <summary>Every page, in both colours, on a desk and on a phone: it is drawn without a complaint, and all can use it.</summary>
+[Collection(UiCollection.Name)]
+public sealed class EveryPageSpec(UiCluster ui)
+{
+    /// <summary>Address, and the name of its picture.</summary>
+    public static TheoryData<string, string> Pages => new()
+    {
+        { "", "now" },
+        { "timeline", "timeline" },
+        { "jobs", "jobs" },
+        { "new?from=invoices", "editor" },
+        { "import", "import" },
+        { "jobs/refresh-prices", "job" },
+        { "jobs/import-orders?tab=why", "why" },
+        { "nodes", "nodes" },
+        { "cluster", "cluster" },
+    };
+
+    [Theory, MemberData(nameof(Pages))]
+    public async Task Is_drawn_and_accessible(string address, string name)
+    {
+        await using var page = await ui.OpenAsync(address, dark: true);
+        await page.AssertAccessibleAsync();
+        await page.AssertFocusIsSeenAsync();
+        await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
+        await page.AssertEveryLookAsync(name);
+        await page.AssertKeysReachAllAsync();
+        await page.Page.SetViewportSizeAsync(390, 844);
+        await page.AssertAccessibleAsync();
+    }
+
+    [Fact]
+    public async Task All_others_hold_at_twice_the_size()
+    {
+        await using var page = await ui.OpenAsync("nodes");
+        await page.Page.SetViewportSizeAsync(720, 450);
+        var seen = Pages.Select(row => "/" + row.Data.Item1.Split('?')[0]);
+        foreach (var route in PageRights.Rows.Keys.Where(route => !route.Contains('{')).Except(seen))
+        {
+            await page.Page.EvaluateAsync("route => { document.querySelector('h1').dataset.left = ''; Blazor.navigateTo(route); }", route);
+            await Assertions.Expect(page.Page.Locator("h1:not([data-left])")).ToBeVisibleAsync();
+            await page.ShootAsync("zoomed" + route.Replace('/', '-'));
+            await page.AssertAccessibleAsync();
+            await page.AssertFocusIsSeenAsync();
+            await page.AssertKeysReachAllAsync();
+            Assert.True(await page.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), $"{route} is wider than the window.");
+        }
+    }
+
+    [Fact]
+    public async Task What_cannot_be_read_is_noticed()
+    {
+        await using var page = await ui.OpenAsync("not-found");
+        await page.Page.EvaluateAsync("document.querySelector('h1').style.color = '#ddd'");
+        Assert.Contains("color-contrast", (await Record.ExceptionAsync(page.AssertAccessibleAsync))?.Message);
+    }
+
+    [Fact]
+    public void The_navigation_leads_to_pages_that_exist_and_knows_their_rights() =>
+        Assert.All(Place.Of(null), place => Assert.Equal(place.Needs, PageRights.Rows["/" + place.Address]));
+}

@@ -1,0 +1,143 @@
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+[Collection(UiCollection.Name)]
+public sealed class JobPageSpec(UiCluster ui)
+{
+    [Fact]
+    public async Task Runs_a_job_with_other_variables_follows_its_output_and_ends_it()
+    {
+        await ui.Cluster.Nodes[0].PutJobAsync("by-hand", new { schedule = "@manually", work = new { kind = "shell", command = "echo \"for $WHOM: <b>&</b>\"; printf '\\033[31mred\\033[0m\\n'; for i in $(seq 600); do echo line $i; sleep 0.1; done" } });
+        await using var page = await ui.OpenAsync("jobs/by-hand", node: ui.Cluster.Nodes[1]);
+
+        await page.Named(AriaRole.Button, "Run now").ClickAsync();
+        await page.Page.GetByLabel("Variables for this run").FillAsync("WHOM=Ada");
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
+        await page.UntilAtAsync("executions/by-hand.*");
+
+        var output = page.Page.GetByRole(AriaRole.Log);
+        await Assertions.Expect(output).ToContainTextAsync("line 20");
+        Assert.True(await output.EvaluateAsync<bool>("screen => screen.getBoundingClientRect().bottom <= innerHeight"), "The last line is below the window.");
+        await page.Page.GetByLabel("Filter lines").FillAsync("for ada");
+        await Assertions.Expect(output).ToContainTextAsync("for Ada: <b>&</b>");
+        await page.Page.GetByLabel("Filter lines").FillAsync("red");
+        await Assertions.Expect(output.Locator(".ansi-red")).ToHaveTextAsync("red");
+        await page.Page.GetByLabel("Filter lines").FillAsync("");
+        await page.ShootAsync("execution-1440-light");
+        await page.AssertAccessibleAsync();
+
+        await page.Named(AriaRole.Button, "Kill").ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("seen enough");
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
+        await Assertions.Expect(page.Page.GetByText("Cancelled").First).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
+        await Assertions.Expect(page.Page.GetByText("seen enough").First).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task Says_who_asked_for_a_run()
+    {
+        await ui.Cluster.Nodes[0].PutJobAsync("by-whom", new { schedule = "@manually", work = new { kind = "noop" } });
+        await using var page = await ui.OpenAsync("jobs/by-whom");
+
+        await page.Named(AriaRole.Button, "Identify yourself").ClickAsync();
+        await page.Page.GetByLabel("Your name").FillAsync("Grace Höpper");
+        await page.Named(AriaRole.Button, "Save").ClickAsync();
+        // The page begins anew, and then the dialog is gone.
+        await Assertions.Expect(page.Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+        await page.UntilLiveAsync();
+        await page.Named(AriaRole.Button, "Run now").ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
+
+        await Assertions.Expect(page.Page.GetByText("Trigger: manual, by Grace Höpper")).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task Tells_why_a_due_time_did_not_run()
+    {
+        await ui.Cluster.Nodes[0].PutJobAsync("nowhere", new { schedule = "@every 1s", work = new { kind = "noop" }, target = new { tags = new { dc = "mars" } } });
+        await using var page = await ui.OpenAsync("jobs/nowhere");
+
+        await page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Why", Exact = true }).ClickAsync();
+
+        await Assertions.Expect(page.Page.GetByText("no node has the tag dc=mars").First).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
+    }
+
+    [Fact]
+    public async Task Tells_why_by_the_clock_of_the_reader_and_without_commands()
+    {
+        await ui.Cluster.Nodes[0].PutJobAsync("at-rest", new { schedule = "0 3 * * *", work = new { kind = "noop" } });
+        using var pause = await ui.Cluster.Nodes[0].Http.PostAsJsonAsync("/api/jobs/at-rest/pause", new { reason = "migration", by = "Ada" });
+        pause.EnsureSuccessStatusCode();
+        await using var page = await ui.OpenAsync("jobs/at-rest?tab=why");
+
+        const string told = @"^The job was paused at [0-9-]{10} [0-9:]{8} UTC\+0[12]:00 by Ada \(migration\)\.$";
+        await Assertions.Expect(page.Page.GetByText(new Regex(told, RegexOptions.None, TimeSpan.FromSeconds(1)))).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task Shows_what_changed_since_an_earlier_revision_and_brings_that_back()
+    {
+        foreach (var command in (string[])["echo first", "echo second"])
+            await ui.Cluster.Nodes[0].PutJobAsync("changed", new { schedule = "0 3 * * *", work = new { kind = "shell", command } });
+        await using var page = await ui.OpenAsync("jobs/changed?tab=definition");
+
+        await page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Revision 1" }).ClickAsync();
+        await Assertions.Expect(page.Page.Locator(".diff .gone")).ToContainTextAsync("echo first");
+        await Assertions.Expect(page.Page.Locator(".diff .new")).ToContainTextAsync("echo second");
+        await page.ShootAsync("job-changes-1440-light");
+        await page.AssertAccessibleAsync();
+
+        await page.Page.GetByText("Edit from revision 1").ClickAsync();
+        await Assertions.Expect(page.Page.GetByText("1 change", new PageGetByTextOptions { Exact = true })).ToBeVisibleAsync();
+        await page.Named(AriaRole.Button, "Save").ClickAsync();
+        await page.UntilAtAsync("jobs/changed");
+        await page.Page.GotoAsync(page.Page.Url + "?tab=definition");
+        await Assertions.Expect(page.Page.Locator(".source")).ToContainTextAsync("echo first");
+    }
+
+    [Fact]
+    public async Task Tells_of_an_instant_that_is_asked_about()
+    {
+        await ui.Cluster.Nodes[0].PutJobAsync("asked", new { schedule = "0 3 * * *", work = new { kind = "noop" } });
+        await using var page = await ui.OpenAsync("jobs/asked?tab=why");
+
+        await page.Page.GetByLabel("At", new PageGetByLabelOptions { Exact = true }).FillAsync("2020-02-03T04:05");
+        await page.Named(AriaRole.Button, "Explain").ClickAsync();
+
+        await Assertions.Expect(page.Page.GetByText("Nothing was due at 2020-02-03 04:05:00 UTC+01:00")).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task Goes_to_the_other_jobs_when_it_is_deleted_and_brings_it_back()
+    {
+        await ui.Cluster.Nodes[0].PutJobAsync("not-wanted", new { schedule = "@manually", work = new { kind = "noop" } });
+        await using var page = await ui.OpenAsync("jobs/not-wanted");
+
+        await page.Named(AriaRole.Button, "More").ClickAsync();
+        await page.Page.Locator(".mud-popover-open").GetByText("Delete").ClickAsync();
+        await page.Named(AriaRole.Button, "Delete 1 job").ClickAsync();
+        await page.Named(AriaRole.Button, "Done").ClickAsync();
+        await page.UntilAtAsync("jobs");
+
+        await page.GoAsync("deleted");
+        await Assertions.Expect(page.Named(AriaRole.Link, "not-wanted")).ToBeVisibleAsync();
+        await page.AssertAccessibleAsync();
+        await page.GoAsync("jobs/not-wanted");
+        await page.Named(AriaRole.Button, "Restore job").ClickAsync();
+        await Assertions.Expect(page.Named(AriaRole.Button, "Run now")).ToBeVisibleAsync();
+    }
+
+    [Theory]
+    [InlineData("jobs/never-was")]
+    [InlineData("jobs/My%20Job")]
+    public async Task Says_what_a_job_is_that_does_not_exist(string address)
+    {
+        await using var page = await ui.OpenAsync(address);
+
+        await Assertions.Expect(page.Page.GetByText("Job not found")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Loading history")).ToHaveCountAsync(0);
+    }
+}

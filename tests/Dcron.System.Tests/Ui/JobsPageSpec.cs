@@ -1,0 +1,85 @@
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+[Collection(UiCollection.Name)]
+public sealed class JobsPageSpec(UiCluster ui)
+{
+    [Fact]
+    public async Task Pauses_the_selected_jobs_and_says_what_became_of_them()
+    {
+        await PutAsync("many-one", "many-two", "many-three", "many-not-this");
+        await using var page = await ui.OpenAsync("jobs?q=many-");
+        var rows = page.Page.Locator("tr.job");
+        await Assertions.Expect(rows).ToHaveCountAsync(4);
+
+        foreach (var name in new[] { "many-one", "many-two", "many-three" }) await page.Page.GetByLabel("Select " + name, new PageGetByLabelOptions { Exact = true }).CheckAsync();
+        await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeVisibleAsync();
+        await page.Named(AriaRole.Button, "Pause").ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("The tape is full");
+        await page.ShootAsync("jobs-pause");
+        await page.Named(AriaRole.Button, "Pause 3 jobs").ClickAsync();
+        await Assertions.Expect(page.Page.GetByText("3 jobs done")).ToBeVisibleAsync();
+        await page.Named(AriaRole.Button, "Done").ClickAsync();
+
+        await Assertions.Expect(rows.Filter(new LocatorFilterOptions { HasText = "The tape is full" })).ToHaveCountAsync(3);
+        await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeHiddenAsync();
+    }
+
+    [Fact]
+    public async Task Shows_the_same_jobs_when_it_is_loaded_again()
+    {
+        await PutAsync("kept-one", "kept-two", "kept-three");
+        await using var page = await ui.OpenAsync("jobs");
+
+        await page.Page.GetByLabel("Search by name, description, label or command").FillAsync("kept-t");
+        await page.Named(AriaRole.Button, "Label").ClickAsync();
+        await page.Page.Locator(".mud-popover-open").GetByText("team=night").ClickAsync();
+        await page.Named(AriaRole.Button, "Job").ClickAsync();
+        var rows = page.Page.Locator("tr.job .name a:first-child");
+        await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
+
+        await page.Page.ReloadAsync();
+        await page.UntilLiveAsync();
+
+        await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
+        await page.Named(AriaRole.Button, "Remove filter team=night").ClickAsync();
+        await Assertions.Expect(page.Page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex(@"jobs\?q=kept-t&order=desc$", System.Text.RegularExpressions.RegexOptions.None, TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
+    public async Task Is_where_it_was_when_somebody_comes_back_to_it()
+    {
+        await using var page = await ui.OpenAsync("jobs");
+        await page.Page.SetViewportSizeAsync(1440, 300);
+        var payroll = page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "payroll", Exact = true });
+        await payroll.HoverAsync();
+        var place = await page.Page.EvaluateAsync<int>("scrollY");
+        Assert.True(place > 0, "The job is to be seen without going down.");
+
+        await payroll.ClickAsync();
+        await Assertions.Expect(page.Named(AriaRole.Heading, "payroll")).ToBeFocusedAsync();
+        await page.Page.GoBackAsync();
+
+        await page.Page.WaitForFunctionAsync("place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2", place);
+    }
+
+    [Theory]
+    [InlineData(1440)]
+    [InlineData(1200)]
+    public async Task Shows_the_whole_reason_why_a_job_cannot_run(int width)
+    {
+        await using var page = await ui.OpenAsync("jobs?q=recommendations", width);
+        var reason = page.Page.Locator("tr.job .next .reason");
+
+        await Assertions.Expect(reason).ToContainTextAsync("none of");
+        Assert.True(await reason.EvaluateAsync<bool>("e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1"), "The reason is cut off.");
+        Assert.Equal(57, (await page.Page.Locator("tr.job").BoundingBoxAsync())!.Height, tolerance: 0.5);
+    }
+
+    private async Task PutAsync(params string[] names)
+    {
+        foreach (var name in names)
+            await ui.Cluster.Nodes[0].PutJobAsync(name, new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { team = "night" } });
+    }
+}

@@ -1,0 +1,36 @@
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+[Collection(UiCollection.Name)]
+public sealed class NodesPageSpec(UiCluster ui)
+{
+    [Fact]
+    public async Task Finds_nodes_by_group_and_by_name_and_keeps_that_in_its_address()
+    {
+        await using var page = await ui.OpenAsync("nodes?group=rack");
+        await page.Named(AriaRole.Link, "without this tag").ClickAsync();
+        await page.UntilSaysAsync("no rack");
+        await page.Page.GetByLabel("Find a node").PressSequentiallyAsync("n3");
+        await page.UntilSaysAsync("1 of 3 nodes");
+        await page.Page.WaitForFunctionAsync("() => location.search.includes('q=n3')");
+        await page.ReloadAsync();
+        await page.UntilSaysAsync("1 of 3 nodes");
+    }
+
+    [Fact]
+    public async Task Takes_a_node_out_of_work_and_back()
+    {
+        await using var page = await ui.OpenAsync("nodes");
+        var row = page.Page.Locator("tr", new PageLocatorOptions { HasText = "n3" });
+
+        await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Drain" }).ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("new disk");
+        await page.Named(AriaRole.Button, "Drain node").ClickAsync();
+        await Assertions.Expect(row).ToContainTextAsync("new disk", new LocatorAssertionsToContainTextOptions { Timeout = 20_000 });
+
+        await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain" }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain node" }).ClickAsync();
+        await Assertions.Expect(row).Not.ToContainTextAsync("new disk", new LocatorAssertionsToContainTextOptions { Timeout = 20_000 });
+    }
+}

@@ -1,0 +1,135 @@
+using System.Net;
+using System.Net.Http.Json;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.SystemTests.Ui.Runs;
+
+/// <summary>What an operator starts and holds back, without a mouse.</summary>
+[Collection(UiCollection.Name)]
+public sealed class ByHandSpec(UiCluster ui)
+{
+    private TestNode Node => ui.Cluster.Nodes[0];
+
+    [Fact]
+    public async Task Inputs_go_from_the_editor_over_the_form_to_the_process_as_text()
+    {
+        const string command = """echo "$DCRON_INPUT_DAY $DCRON_INPUT_REGION $DCRON_INPUT_NOTE"; echo sent $(seq 4100 4160); echo 'two have no address' >&2""";
+        object[] inputs = [new { name = "region", choices = new[] { "eu", "us" }, @default = "eu" }, new { name = "note", @default = "" }];
+        await Node.PutJobAsync("resend", new { schedule = "@manually", work = new { kind = "shell", command }, inputs });
+        await using var page = await ui.OpenAsync("jobs/resend/edit");
+        await page.Page.GetByLabel("Mark stderr lines").PressAsync("Space");
+        await page.Named(AriaRole.Button, "Add an input").PressAsync("Enter");
+        await page.Named(AriaRole.Group, "Input 3").GetByLabel("Kind").SelectOptionAsync("date");
+        await page.EnterAsync("Input name", "day");
+        await page.EnterAsync("Hint", "Invoices written on this day");
+        await page.ShootAsync("editor-inputs");
+        await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
+        await page.UntilAtAsync("jobs/resend");
+        await page.MoveAsync("jobs/resend?tab=definition", "kind: date");
+
+        using var refused = await Node.Http.PostAsJsonAsync("/api/jobs/resend/run", new { inputs = new { region = "mars" } });
+        Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);
+        Assert.Contains("must be one of eu, us", await refused.Content.ReadAsStringAsync());
+
+        await page.Named(AriaRole.Button, "Run now").PressAsync("Enter");
+        await page.Page.GetByLabel("Invoices written").FillAsync("2027-01-31");
+        await page.Page.GetByLabel("Region").SelectOptionAsync("us");
+        await page.AssertEveryLookAsync("run-inputs");
+        await page.EnterAsync("Note", "$(date); <b>");
+        var output = page.Page.GetByRole(AriaRole.Log);
+        await Expect(output).ToContainTextAsync("2027-01-31 us $(date); <b>");
+        await Expect(output.Locator(".stderr")).ToContainTextAsync("two have no address");
+        Assert.True(await output.EvaluateAsync<bool>("o => o.scrollWidth <= o.clientWidth && o.clientHeight < 160"), "Not wrapped, or higher than its lines.");
+        await Expect(page.Page.Locator("[data-label=CPU]")).ToContainTextAsync("s");
+        await page.AssertEveryLookAsync("execution-ended");
+
+        await page.Named(AriaRole.Button, "Run again").PressAsync("Enter");
+        await Expect(page.Page.GetByLabel("Region")).ToHaveValueAsync("us");
+    }
+
+    [Fact]
+    public async Task A_scheduled_run_gets_the_defaults_and_long_output_is_drawn_from_its_end()
+    {
+        var work = new { kind = "shell", command = "seq -f 'row %g.' \"$DCRON_INPUT_ROWS\"" };
+        await Node.PutJobAsync("rows", new { schedule = "@every 1s", ephemeral = true, work, inputs = new[] { new { name = "rows", @default = 600 } } });
+        var id = "";
+        await Until.TrueAsync("it has run", async () =>
+        {
+            var ran = (await Node.GetAsync("/api/executions?job=rows&outcome=succeeded")).GetProperty("items");
+            id = ran.EnumerateArray().Select(run => run.GetProperty("id").GetString()).FirstOrDefault();
+            return id is not null;
+        });
+        await using var page = await ui.OpenAsync("executions/" + id);
+
+        await Expect(page.Page.GetByText("row 600.")).ToBeInViewportAsync();
+        await page.Named(AriaRole.Button, "Show earlier lines (100)").PressAsync("Enter");
+        await page.UntilSaysAsync("row 1.");
+    }
+
+    [Fact]
+    public async Task A_backfill_waits_in_the_queue_is_cut_short_and_is_found_on_the_timeline()
+    {
+        var (labels, day) = (new { pool = "warehouse" }, $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}");
+        await Node.PutJobAsync("vacuum", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
+        var work = new { kind = "shell", command = "case $DCRON_DUE_TIME in *T10*) exit 1; esac" };
+        await Node.PutJobAsync("stock", new { schedule = $"0 9-13 {day[^2..]} * *", labels, work });
+        using var holding = await Node.Http.PostAsync("/api/jobs/vacuum/run", null);
+        await using var page = await ui.OpenAsync("jobs/stock?tab=backfill");
+
+        await page.EnterAsync("From", day + "T00:00");
+        await page.UntilSaysAsync("5 missing, 0 already executed.");
+        await page.AssertEveryLookAsync("backfill");
+        await page.EnterAsync("Max parallel", "3");
+        await page.Named(AriaRole.Button, "Cancel remaining runs").PressAsync("Enter");
+        await page.UntilSaysAsync("2 cancelled");
+        await page.ShootAsync("backfill-under-way");
+        await page.MoveAsync("queue", "1 of 1 slots used, 3 waiting");
+        await page.AssertEveryLookAsync("queue");
+        using var killed = await Node.Http.PostAsync(holding.Headers.Location + "/kill", null);
+        killed.EnsureSuccessStatusCode();
+        await page.UntilSaysAsync("0 of 1 slots used");
+        await page.MoveAsync("jobs/stock", "2 succeeded, 1 unsuccessful");
+        await Expect(page.Page.Locator(".lengths rect")).ToHaveCountAsync(3);
+        await page.UntilSaysAsync("Due in Europe/Berlin");
+        await page.ShootAsync("job-three-runs");
+
+        await page.MoveAsync($"timeline?day={day}&label=pool%3Dnone", "0 total");
+        await page.EnterAsync("Filter by label", "pool=warehouse");
+        await page.UntilSaysAsync("3 total");
+        await page.Page.Locator(".tallies").GetByText("1 failed").PressAsync("Enter");
+        await page.Named(AriaRole.Region, "Run history").GetByRole(AriaRole.Link).PressAsync("Enter");
+        await page.UntilSaysAsync("(10:00 in UTC)");
+    }
+
+    [Fact]
+    public async Task A_label_and_all_jobs_are_paused_and_go_on()
+    {
+        await Node.PutJobAsync("to-archive", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "archive" } });
+        await using var page = await ui.OpenAsync("not-found", width: 390);
+        await page.Named(AriaRole.Button, "Menu").PressAsync("Enter");
+        await page.ShootAsync("menu-390");
+        foreach (var key in new[] { "Tab", "Tab", "Enter" }) await page.Page.Keyboard.PressAsync(key);
+        await Expect(page.Page.Locator("#places")).ToBeHiddenAsync();
+
+        await page.Named(AriaRole.Button, "Pause by label").PressAsync("Enter");
+        await page.EnterAsync("For example team", "archive");
+        await page.UntilSaysAsync("'archive' is not a valid label");
+        await page.Page.GetByLabel("For example team").FillAsync("pool=archive");
+        await page.Page.GetByLabel("Until").FillAsync("2099-01-01T12:00");
+        await Expect(page.Named(AriaRole.Region, "In the next 24 hours")).ToContainTextAsync("to-archive");
+        await page.AssertEveryLookAsync("pause");
+        await page.EnterAsync("Reason", "It is being moved");
+        await page.UntilSaysAsync("until 2099-01-01 12:00:00 UTC+01:00");
+        await page.ShootAsync("pauses");
+        await page.Named(AriaRole.Button, "Undo").PressAsync("Enter");
+        await Expect(page.Page.GetByText("It is being moved")).ToBeHiddenAsync();
+
+        await page.Named(AriaRole.Button, "Pause all jobs").PressAsync("Enter");
+        await page.EnterAsync("Reason", "Power is cut");
+        await page.UntilSaysAsync("All jobs are paused: Power is cut");
+        await page.Named(AriaRole.Button, "Resume").PressAsync("Enter");
+        await page.UntilSaysAsync("Removed the pause on all jobs");
+        Assert.Empty((await Node.GetAsync("/api/pauses")).GetProperty("items").EnumerateArray());
+    }
+}

@@ -1,0 +1,38 @@
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+/// <summary>A page outlives the scheduler, and even its own node.</summary>
+[Collection(UiCollection.Name)]
+public sealed class TakeoverSpec(UiCluster ui)
+{
+    [Fact]
+    public async Task An_open_page_shows_the_new_scheduler_after_a_failover_and_reconnects_to_its_node()
+    {
+        var old = await ui.Cluster.SchedulerAsync();
+        var other = ui.Cluster.Nodes.First(n => n != old);
+        await using var onOther = await ui.OpenAsync("nodes", node: other);
+        await using var onOld = await ui.OpenAsync("nodes", node: old);
+        onOld.MayComplain = true;
+        var badge = onOther.Page.Locator("header a[href=cluster]");
+        await Assertions.Expect(badge).ToContainTextAsync(old.Name);
+
+        await old.KillAsync();
+        try
+        {
+            await Assertions.Expect(badge).Not.ToContainTextAsync(old.Name);
+            await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeVisibleAsync();
+        }
+        finally
+        {
+            // The other specs of the collection need all three nodes.
+            old.Restart();
+            await old.UntilReadyAsync();
+            await ui.Cluster.UntilAllUpAsync();
+        }
+
+        await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeHiddenAsync(new LocatorAssertionsToBeHiddenOptions { Timeout = 60_000 });
+        await onOld.UntilLiveAsync();
+        await Assertions.Expect(onOld.Named(AriaRole.Heading, "Nodes")).ToBeVisibleAsync();
+    }
+}

@@ -1,0 +1,49 @@
+using Dcron.SystemTests.Alerts;
+using Dcron.SystemTests.EndToEnd;
+
+namespace Dcron.SystemTests.Ui;
+
+/// <summary>Three nodes with a night's worth of jobs on them, and Debian's Chromium.</summary>
+public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
+{
+    private ThreeNodes? cluster;
+    private UiBrowser? browser;
+
+    public ThreeNodes Cluster => cluster ?? throw new InvalidOperationException("The nodes have not been started.");
+
+    /// <summary>All three nodes watch this directory, as if its files were deployed to each.</summary>
+    public string Crontabs { get; } = Directory.CreateTempSubdirectory("dcron-cron.d-").FullName;
+
+    internal MailServer Mail { get; } = new();
+
+    /// <summary>Where pictures of the pages go, for whoever wants to look at them: <c>artifacts/screenshots</c>.</summary>
+    public static string Screenshots { get; } = Repository.PathOf("artifacts/screenshots");
+
+    public async ValueTask InitializeAsync()
+    {
+        string[] settings =
+            [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }""", $"dcron.crontabs.system = [\"{Crontabs}\"]"];
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), string.Join('\n', settings));
+        await DemoJobs.PutAsync(cluster.Nodes[0]);
+        browser = await UiBrowser.StartAsync();
+    }
+
+    /// <summary>Opens a page of a node in a browser of its own.</summary>
+    /// <param name="address">Below the node's, without a slash before it.</param>
+    /// <param name="node">The first one, where it is left out.</param>
+    public async Task<UiPage> OpenAsync(string address, int width = 1440, bool dark = false, TestNode? node = null)
+    {
+        var asked = node ?? Cluster.Nodes[0];
+        var page = await browser!.OpenAsync(asked.Http.BaseAddress!.ToString(), () => asked.Log, width, dark);
+        await page.GoAsync(address);
+        return page;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (browser is not null) await browser.DisposeAsync();
+        if (cluster is not null) await cluster.DisposeAsync();
+        await Mail.DisposeAsync();
+        Directory.Delete(Crontabs, recursive: true);
+    }
+}

@@ -1,0 +1,242 @@
+using System.Collections.Concurrent;
+using System.Text;
+using System.Text.RegularExpressions;
+using Deque.AxeCore.Commons;
+using Microsoft.Playwright;
+
+namespace Dcron.SystemTests.Ui;
+
+/// <summary>An open page. Whatever its console complained of fails the test when it is closed.</summary>
+public sealed class UiPage : IAsyncDisposable
+{
+    // Blazor says so when the browser tells of an event, such as a field that loses the focus, after the element has been taken away by the click that
+    // caused it. Nobody notices, and a busy machine does it now and then.
+    private const string OfAnElementThatIsGone = "There is no event handler associated with this event";
+
+    /// <summary>Shows a click that was lost because the page changed between press and release.</summary>
+    internal const string RecordMouseEvents = """
+        window.mouseEvents = [];
+        for (const type of ['mousedown', 'mouseup', 'click'])
+          addEventListener(type, e => mouseEvents.push(`${type} on ${e.target.tagName} ${e.target.textContent.slice(0, 40)}`), true);
+        """;
+
+    /// <summary>Otherwise axe would measure the contrast of colours that are still changing, and each click would wait for an animation.</summary>
+    internal const string DisableTransitions = """
+        const still = new CSSStyleSheet();
+        still.replaceSync('*, ::before, ::after { transition: none !important; animation-duration: 0s !important; animation-delay: 0s !important; }');
+        document.adoptedStyleSheets.push(still);
+        """;
+
+    // Nobody looks at the screenshots of CI.
+    private static readonly bool TakesScreenshots = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null;
+
+    private readonly IBrowserContext context;
+    private readonly Func<string> log;
+    private readonly List<string> complaints = [];
+
+    internal UiPage(IBrowserContext context, IPage page, Func<string> log)
+    {
+        (this.context, Page, this.log) = (context, page, log);
+        page.Console += (_, message) =>
+        {
+            if (message.Type == "error") Note(message.Text);
+        };
+        page.PageError += (_, error) => Note(error);
+    }
+
+    public IPage Page { get; }
+
+    /// <summary>Set by tests that take the node away from under the page: then its console has a right to complain.</summary>
+    public bool MayComplain { get; set; }
+
+    /// <summary>All that the node sends over the circuits that are opened from now on.</summary>
+    public ConcurrentQueue<string> Record()
+    {
+        var sent = new ConcurrentQueue<string>();
+        Page.WebSocket += (_, socket) => socket.FrameReceived += (_, frame) => sent.Enqueue(frame.Text ?? Encoding.UTF8.GetString(frame.Binary!));
+        return sent;
+    }
+
+    /// <summary>Goes there within the circuit, as a link does, and waits for a text that the page before did not have.</summary>
+    public async Task MoveAsync(string address, string text)
+    {
+        await Page.EvaluateAsync("address => Blazor.navigateTo(address)", address);
+        await UntilSaysAsync(text);
+    }
+
+    public Task UntilSaysAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text);
+
+    /// <summary>Goes there, and waits until the page answers to clicks.</summary>
+    public async Task GoAsync(string address)
+    {
+        await Page.GotoAsync(address);
+        await UntilLiveAsync();
+    }
+
+    public async Task UntilLiveAsync()
+    {
+        try
+        {
+            await Page.Locator("html[data-live]").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached });
+        }
+        catch (TimeoutException)
+        {
+            // A page that fails to open never reaches the test, which would dispose it.
+            await WriteEvidenceAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Waits until the page has gone there by itself; where it has not, what it says instead tells why. WaitForURLAsync would miss a page that goes while it begins to wait.</summary>
+    /// <param name="address">Below the node's, without a slash before it; <c>*</c> is any text.</param>
+    public async Task UntilAtAsync(string address)
+    {
+        try
+        {
+            await Assertions.Expect(Page).ToHaveURLAsync(new Regex($"/{Regex.Escape(address).Replace("\\*", ".*", StringComparison.Ordinal)}$", RegexOptions.None, TimeSpan.FromSeconds(1)));
+        }
+        catch (PlaywrightException e)
+        {
+            throw new TimeoutException($"The page is at {Page.Url} and not at {address}. It says:\n{await Page.InnerTextAsync("body")}", e);
+        }
+    }
+
+    /// <summary>Loads it again as its own script does, when the node has been away or another zone is chosen.</summary>
+    public async Task ReloadAsync()
+    {
+        await Page.EvaluateAsync("() => { delete document.documentElement.dataset.live; setTimeout(dcron.reload); }");
+        await UntilLiveAsync();
+    }
+
+    /// <summary>The first element whose role and name these are.</summary>
+    public ILocator Named(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
+
+    /// <summary>Writes into the last field of this name, and presses Enter there.</summary>
+    public async Task EnterAsync(string label, string text)
+    {
+        await Page.GetByLabel(label).Last.FillAsync(text);
+        await Page.GetByLabel(label).Last.PressAsync("Enter");
+    }
+
+    /// <summary>Asserts that the tab key stops at all that invites a click. Charts say the same elsewhere, and a year has the arrows.</summary>
+    public async Task AssertKeysReachAllAsync() => Assert.Empty(await Page.EvaluateAsync<string[]>("""
+        () => {
+          const invites = e => e.matches('a[href], button, input, select, textarea') || getComputedStyle(e).cursor === 'pointer';
+          const stops = [...document.querySelectorAll('body *')].filter(e => e.tabIndex >= 0);
+          return [...document.querySelectorAll('body *')]
+            .filter(e => invites(e) && e.checkVisibility() && !invites(e.parentElement))
+            .filter(e => !e.closest('[aria-hidden=true], .year, .mud-overlay, [id^=popover-], :disabled'))
+            .filter(e => !stops.some(stop => (e.closest('.mud-input-control') ?? e).contains(stop)))
+            .map(e => e.outerHTML.slice(0, 200));
+        }
+        """));
+
+    /// <summary>Changes the system's color scheme, and waits until the node has redrawn the page in it.</summary>
+    public async Task UseThemeAsync(bool dark)
+    {
+        await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
+        await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
+    }
+
+    /// <summary>Puts a picture of the whole page among the screenshots.</summary>
+    public Task ShootAsync(string name, bool fullPage = false) => TakesScreenshots
+        ? Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), FullPage = fullPage })
+        : Task.CompletedTask;
+
+    /// <summary>
+    /// Takes pictures of the page as it is now, light and dark, on a desk and on a phone, and asserts that all can use it: axe finds nothing, the
+    /// focus is seen, and nothing scrolls sideways, not at a zoom of 200 % either.
+    /// </summary>
+    public async Task AssertEveryLookAsync(string name)
+    {
+        foreach (var (width, dark) in new[] { (390, false), (390, true), (720, true), (1440, true), (1440, false) })
+        {
+            // The theme does not change the layout, so the other two combinations are only for screenshots.
+            var isChecked = (width, dark) is (390, true) or (1440, false);
+            if (!isChecked && width != 720 && !TakesScreenshots) continue;
+            await Page.SetViewportSizeAsync(width, width == 720 ? 450 : 900);
+            await UseThemeAsync(dark);
+            if (width != 720) await ShootAsync($"{name}-{width}-{(dark ? "dark" : "light")}", fullPage: true);
+            var beyond = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
+            Assert.True(beyond <= 0, $"{Page.Url} is {beyond} px wider than a window of {width}.");
+            if (isChecked) await AssertAccessibleAsync();
+        }
+
+        await AssertFocusIsSeenAsync();
+    }
+
+    /// <summary>Asserts that axe finds nothing serious: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>
+    public async Task AssertAccessibleAsync()
+    {
+        // Once for each document, and only what is wrong is described: the rest would cost more than looking does.
+        if (await Page.EvaluateAsync<bool>("!window.axe")) await Page.EvaluateAsync($"() => {{ {new BundledAxeScriptProvider().GetScript()}\n}}");
+        var serious = await Page.EvaluateAsync<string[]>("""
+            async () => {
+              const notes = document.querySelectorAll('#away, #blazor-error-ui');
+              for (const note of notes) note.style.display = 'block';
+              const found = await axe.run({ resultTypes: ['violations'], selectors: false });
+              for (const note of notes) note.style.display = '';
+              return found.violations.filter(v => v.impact === 'serious' || v.impact === 'critical')
+                .map(v => [`${v.id} (${v.impact}): ${v.help}`, ...v.nodes.slice(0, 5).map(node => node.html)].join('\n  '));
+            }
+            """);
+        Assert.True(serious.Length == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
+    }
+
+    /// <summary>Asserts that whoever uses the keys sees where they are: a line around each link and button, a frame around each field.</summary>
+    public async Task AssertFocusIsSeenAsync()
+    {
+        // A dialog whose edges get the focus has the node move it back, a moment later: perhaps while the test types into another field.
+        await Page.EvaluateAsync("""
+            () => addEventListener('focus', window.keepFocus = e => e.target.matches?.('.mud-dialog-container div') && e.stopPropagation(), true)
+            """);
+        await Page.Keyboard.PressAsync("Tab");
+        var unseen = await Page.EvaluateAsync<string[]>("""
+            () => {
+              const line = element => { const s = getComputedStyle(element); return s.outlineStyle === 'none' ? '' : s.outlineWidth + s.outlineColor; };
+              const frame = element => { const s = getComputedStyle(element); return line(element) + s.borderTopWidth + s.borderTopColor; };
+              const around = field => [field.parentElement, field.parentElement.parentElement].flatMap(e => [e, ...e.children]).filter(e => e !== field).map(frame).join();
+              return [...document.querySelectorAll('a[href], button, input, select, textarea, [tabindex]')]
+                .filter(e => e.tabIndex >= 0 && !e.disabled && e.checkVisibility())
+                .filter(e => {
+                  document.activeElement.blur();
+                  const before = around(e);
+                  e.focus();
+                  return document.activeElement === e && (getComputedStyle(e).opacity === '0' || !line(e)) && (e.matches('a, button') || around(e) === before);
+                })
+                .map(e => e.outerHTML.slice(0, 200));
+            }
+            """);
+        await Page.EvaluateAsync("() => removeEventListener('focus', window.keepFocus, true)");
+        Assert.True(unseen.Length == 0, $"{Page.Url}\n{string.Join("\n", unseen)}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await WriteEvidenceAsync();
+        await context.DisposeAsync();
+        string[] said;
+        lock (complaints) said = [.. complaints.Where(complaint => !complaint.Contains(OfAnElementThatIsGone, StringComparison.Ordinal))];
+        Assert.True(MayComplain || said.Length == 0, $"The browser's console: {string.Join("\n", said)}\n{log()}");
+    }
+
+    // Playwright reports only what it waited for. The runner shows this output when the test fails.
+    private async Task WriteEvidenceAsync()
+    {
+        if (TestContext.Current.TestOutputHelper is not { } output) return;
+        lock (complaints) output.WriteLine($"Console: {string.Join("\n", complaints)}");
+        try
+        {
+            output.WriteLine(await Page.EvaluateAsync<string>("`${location.href}\\n${mouseEvents.join('\\n')}\\n${document.body.innerText.slice(0, 2000)}`"));
+        }
+        catch (PlaywrightException e)
+        {
+            output.WriteLine($"The page cannot be read: {e.Message}");
+        }
+    }
+
+    private void Note(string complaint)
+    {
+        lock (complaints) complaints.Add(complaint);
+    }
+}

@@ -1,0 +1,32 @@
+using CsCheck;
+
+namespace Dcron.Testing;
+
+/// <summary>
+/// How much random input the tests use. By default, simulations and fuzzers run a tenth of their cases. <c>TEST_DEPTH=full</c> runs all
+/// of them, and <c>TEST_DEPTH=explore</c> also draws new seeds. Otherwise every run has the same input.
+/// </summary>
+public static class TestDepth
+{
+    private static readonly string? Chosen = Environment.GetEnvironmentVariable("TEST_DEPTH");
+
+    public static bool IsExploring => Chosen == "explore";
+
+    /// <summary>The share of a number of cases, or of a minimum that they must reach, that applies to this run.</summary>
+    public static int Share(int full) => Chosen is "full" or "explore" ? full : full / 10;
+
+    /// <summary>Call it before <c>Sample</c>. CsCheck's own <c>seed</c> parameter fixes only the first value.</summary>
+    public static Gen<T> Seeded<T>(this Gen<T> values) => IsExploring ? values : new SeededGen<T>(values);
+
+    private sealed class SeededGen<T>(Gen<T> values) : Gen<T>
+    {
+        private uint count;
+
+        public override T Generate(PCG pcg, Size? min, out Size size)
+        {
+            var number = Interlocked.Increment(ref count);
+            // Spread over all bits: PCG's first output from a small state is not random.
+            return values.Generate(new PCG(number, unchecked(number * 0x9E3779B97F4A7C15)), min, out size);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text.Json;
+using Dcron.Core.Calendars;
+using Dcron.Core.Documents;
+using Dcron.Core.Schedules;
+using Dcron.Ui.Calendars;
+
+namespace Dcron.Ui.Tests.Calendars;
+
+public sealed class CalendarDraftSpec
+{
+    private readonly CalendarDefinition whole;
+
+    public CalendarDraftSpec()
+    {
+        var document = JsonElement.Parse("""
+            {"name": "all", "description": "Of each kind", "timezone": "Europe/Berlin", "dates": ["02-29", "2028-03-01"], "weekly": ["sun"],
+             "windows": [{"start": "0 22 * * FRI", "duration": "2h"}, {"start": "0 22 * * MON", "duration": "2h", "timezone": "UTC"}],
+             "blackout": true, "appliesTo": {"labels": {"team": "a=b"}}}
+            """);
+        Assert.True(CalendarDocument.TryRead(document, null, out var read, out _));
+        whole = read;
+    }
+
+    [Fact]
+    public void Loses_nothing_of_a_calendar_also_where_a_browser_has_kept_it() =>
+        Assert.Equal(whole, JsonSerializer.Deserialize<CalendarDraft>(JsonSerializer.Serialize(CalendarDraft.Of(whole)))!.Read(whole.Name, out _));
+
+    [Theory]
+    [InlineData("billing")]
+    [InlineData("team=a\nteam=b")]
+    public void Makes_no_blackout_of_other_jobs_than_were_meant(string labels)
+    {
+        Assert.Null(new CalendarDraft { IsBlackout = true, Labels = labels }.Read(whole.Name, out var problems));
+        Assert.Equal("appliesTo", Assert.Single(problems).Field);
+    }
+
+    [Fact]
+    public void Marks_a_window_on_the_days_that_it_touches_in_the_zone()
+    {
+        var week = YearView.Days(2028).SkipWhile(day => day < new DateOnly(2028, 2, 29)).Take(8);
+
+        Assert.Equal(
+            "recurring single - partly - recurring partly partly",
+            string.Join(' ', week.Select(day => YearView.Mark(whole, day, TimeZones.Find("Europe/Berlin")!).Kind ?? "-")));
+    }
+}

@@ -1,0 +1,98 @@
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+using Dcron.Ui.Charts;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Tests.Charts;
+
+public sealed class TimeWindowSpec
+{
+    private static readonly DateTimeOffset Now = new(2026, 11, 24, 23, 30, 0, TimeSpan.Zero);
+    private static readonly Viewer Berlin = new("system", Dark: false, "Europe/Berlin");
+
+    [Fact]
+    public void Is_today_where_the_viewer_is_unless_the_address_says_otherwise()
+    {
+        var today = TimeWindow.Of(null, null, null, Now, Berlin)!;
+
+        Assert.Equal("Wednesday 25 November 2026", today.Title(Berlin));
+        Assert.Equal((Now.AddMinutes(-30), Now.AddHours(23.5)), (today.From, today.To));
+        Assert.Null(today.Wider(Berlin));
+    }
+
+    [Theory]
+    [InlineData("2026-03-29", 23)]
+    [InlineData("2026-10-25", 25)]
+    [InlineData("2026-10-26", 24)]
+    public void A_day_has_the_hours_that_it_has(string day, int hours) => Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Of(day, null, null, Now, Berlin)!.Length);
+
+    [Fact]
+    public void A_day_that_begins_an_hour_late_begins_then()
+    {
+        var beirut = new Viewer("system", Dark: false, "Asia/Beirut");
+        var day = TimeWindow.Of("2026-03-29", null, null, Now, beirut)!;
+
+        Assert.Equal("01:00", Times.Clock(day.From, beirut));
+        Assert.Equal(TimeSpan.FromHours(23), day.Length);
+    }
+
+    [Fact]
+    public void Leads_to_its_neighbours_closer_and_back()
+    {
+        var day = TimeWindow.Of("2026-11-24", null, null, Now, Berlin)!;
+        Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.Before, day.After));
+
+        var hour = TimeWindow.Of(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
+        Assert.Equal(("timeline?hour=2026-11-24T13:00Z", "timeline?hour=2026-11-24T15:00Z", "timeline?day=2026-11-24"), (hour.Before, hour.After, hour.Wider(Berlin)));
+        Assert.Equal("timeline?minute=2026-11-24T14:05Z", TimeWindow.StepAddress(hour.From.AddMinutes(5), hour.Step, Berlin));
+        Assert.Equal("Tue 24 Nov 2026, 15:00 to 16:00", hour.Title(Berlin));
+
+        var minute = TimeWindow.Of(null, null, "2026-11-24T14:05Z", Now, Berlin)!;
+        Assert.Equal(("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Address), (minute.Before, minute.Wider(Berlin), TimeWindow.StepAddress(minute.From.AddSeconds(7), minute.Step, Berlin)));
+    }
+
+    [Fact]
+    public void Has_the_hours_of_a_zone_that_is_half_an_hour_off()
+    {
+        var kolkata = Berlin with { Zone = "Asia/Kolkata" };
+        var day = TimeWindow.Of("2026-11-24", null, null, Now, kolkata)!;
+
+        Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.StepAddress(day.From.AddHours(14).AddMinutes(45), TimeSpan.FromMinutes(15), kolkata));
+        Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.Of(null, null, "2026-11-24T09:05Z", Now, kolkata)!.Wider(kolkata));
+    }
+
+    [Fact]
+    public void Knows_what_was_due_in_it_and_still_runs()
+    {
+        var hour = TimeWindow.Of(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
+        var picture = JobReadModel.Of(
+            [Running("before", -1), Running("first", 0), Running("last", 3599), Running("after", 3600)],
+            1, complete: true, staleSince: null, Running("deleted", 60).Open);
+
+        Assert.Equal(["last", "deleted", "first"], hour.RunningIn(picture, null).Select(r => r.Id.Job.Value));
+        foreach (var job in (string[])["first", "deleted"]) Assert.Equal([job], hour.RunningIn(picture, JobId.Of(job)).Select(r => r.Id.Job.Value));
+
+        JobView Running(string name, int second)
+        {
+            var (job, due) = (JobId.Of(name), hour.From.AddSeconds(second));
+            var id = ExecutionId.Scheduled(job, due);
+            return new JobView(
+                new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@manually", null, job), Work = new NoopWork() }, 1, due, due, null, due, [],
+                [new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Running, due, due, null)])], []);
+        }
+    }
+
+    [Theory]
+    [InlineData("tomorrow", null, null)]
+    [InlineData("2026-02-30", null, null)]
+    [InlineData("0001-01-01", null, null)]
+    [InlineData(null, "2026-11-24T14:00", null)]
+    [InlineData(null, null, "")]
+    public void Knows_what_is_no_time(string? day, string? hour, string? minute) => Assert.Null(TimeWindow.Of(day, hour, minute, Now, Berlin));
+}

@@ -1,0 +1,36 @@
+using System.Text.Json.Nodes;
+using Dcron.Core.Documents;
+
+namespace Dcron.Ui.Tests.Editor;
+
+public sealed class DocumentChangesSpec
+{
+    private const string Before = """{"name":"a","schedule":"0 3 * * *","work":{"kind":"shell","command":"x"},"retry":{"attempts":3}}""";
+
+    [Fact]
+    public void Names_each_field_that_differs()
+    {
+        var changes = DocumentChanges.Between(Read(Before), Read("""{"name":"a","schedule":"0 4 * * *","work":{"kind":"shell","command":"x","user":"ada"}}"""));
+
+        Assert.Equal(["schedule", "work.user", "retry"], changes.Select(c => c.Field));
+        Assert.Equal("0 4 * * *", changes[0].After!.GetValue<string>());
+        Assert.Null(changes[1].Before);
+        Assert.Null(changes[2].After);
+    }
+
+    [Fact]
+    public void Puts_the_changes_of_one_on_top_of_those_of_another()
+    {
+        var mine = DocumentChanges.Between(Read(Before), Read(Before.Replace("\"x\"", "\"y\"", StringComparison.Ordinal).Replace(",\"retry\":{\"attempts\":3}", "", StringComparison.Ordinal)));
+        var theirs = Read(Before.Replace("0 3", "0 5", StringComparison.Ordinal));
+
+        var both = DocumentChanges.Apply(theirs, mine);
+
+        Assert.Equal("""{"name":"a","schedule":"0 5 * * *","work":{"kind":"shell","command":"y"}}""", both.ToJsonString());
+    }
+
+    [Fact]
+    public void Finds_nothing_between_equal_documents() => Assert.Empty(DocumentChanges.Between(Read(Before), Read(Before)));
+
+    private static JsonObject Read(string json) => (JsonObject)JsonNode.Parse(json)!;
+}

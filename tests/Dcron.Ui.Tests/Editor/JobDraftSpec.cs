@@ -1,0 +1,268 @@
+using System.Text.Json.Nodes;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Editor;
+
+namespace Dcron.Ui.Tests.Editor;
+
+public sealed class JobDraftSpec
+{
+    private const string Backup = """
+        name: backup
+        schedule: 0 3 * * *
+        work:
+          kind: shell
+          command: backup.sh
+
+        """;
+
+    [Fact]
+    public void Says_in_yaml_what_the_form_was_given()
+    {
+        var draft = JobDraft.New();
+
+        draft.Set("work.command", "backup.sh");
+        draft.Set("schedule", "0 3 * * *");
+        draft.Set("name", "backup");
+
+        Assert.Equal(Backup, draft.Yaml);
+        Assert.Empty(draft.Problems);
+        Assert.Equal("backup", draft.Definition!.Name.Value);
+    }
+
+    [Fact]
+    public void Shows_in_the_form_what_the_yaml_says()
+    {
+        var draft = JobDraft.New();
+
+        draft.Write(Backup + "retry: {attempts: 3}\nlabels: {team: ops, on: 1}\n");
+
+        Assert.Equal("backup.sh", draft.Text("work.command"));
+        Assert.Equal("3", draft.Text("retry.attempts"));
+        Assert.Equal([new("team", "ops"), new("on", "1")], draft.Pairs("labels"));
+        Assert.Equal("must be a string, not a number", draft.ProblemOf("labels")!.Message);
+    }
+
+    [Fact]
+    public void Keeps_what_the_form_does_not_know()
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup + "retry:\n  attempts: 3\n  jitter: 0.5\nsomething: new\n");
+
+        draft.SetNumber("retry.attempts", "");
+        draft.Set("description", "Nightly");
+
+        Assert.Equal("name: backup\ndescription: Nightly\nschedule: 0 3 * * *\nwork:\n  kind: shell\n  command: backup.sh\nretry:\n  jitter: 0.5\nsomething: new\n", draft.Yaml);
+        Assert.Contains("is not a known field", draft.ProblemOf("something")!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("jitterPerNode: true\n")]
+    [InlineData("overlap: skip\ncooldown: 10m\n")]
+    public void Keeps_a_field_that_is_only_edited_as_YAML(string field)
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup + field);
+
+        draft.Set("description", "Nightly");
+
+        Assert.EndsWith(field, draft.Yaml, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Leaves_out_an_object_that_has_lost_its_last_field()
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup);
+
+        draft.SetNumber("retry.attempts", "3");
+        draft.SetNumber("retry.attempts", "");
+
+        Assert.Equal(Backup, draft.Yaml);
+    }
+
+    [Fact]
+    public void Stays_without_times_of_its_own_while_the_jobs_before_it_are_not_said_yet()
+    {
+        var draft = JobDraft.New();
+        draft.Write("name: load\nafter: {jobs: [extract], on: failure}\n");
+
+        draft.Set("after.jobs", (IReadOnlyList<string>)[]);
+        draft.Set("after.on", "");
+
+        Assert.True(draft.Has("after"));
+        Assert.NotNull(draft.ProblemOf("after"));
+    }
+
+    [Fact]
+    public void Leaves_yaml_alone_that_somebody_has_not_finished()
+    {
+        var draft = JobDraft.New();
+        draft.Write("name: [");
+
+        draft.Set("description", "Nightly");
+        draft.Take(new JsonObject { ["after"] = new JsonObject() });
+
+        Assert.Equal("name: [", draft.Yaml);
+    }
+
+    [Fact]
+    public void Has_what_is_being_typed_when_it_is_asked_to_be_complete()
+    {
+        var draft = JobDraft.New();
+        draft.Typing("name", () => draft.Set("name", "back"));
+        draft.Typing("name", () => draft.Set("name", "backup"));
+        draft.Typing("description", () => draft.Set("description", "Night"));
+        draft.Typed("description");
+
+        draft.Finish();
+
+        Assert.Equal(("backup", ""), (draft.Text("name"), draft.Text("description")));
+    }
+
+    [Fact]
+    public void Takes_the_name_of_a_line_until_somebody_gives_another()
+    {
+        var draft = JobDraft.New();
+        draft.TakeLine(Line("b"));
+        draft.TakeLine(Line("backup"));
+        Assert.Equal("backup", draft.Text("name"));
+
+        draft.Set("name", "mine");
+        draft.TakeLine(Line("backup-all"));
+
+        Assert.Equal("mine", draft.Text("name"));
+
+        static JobDefinition Line(string name) => CrontabReader.Read($"# dcron:name={name}\n0 3 * * * backup\n", new CrontabOptions()).Jobs[0].Definition;
+    }
+
+    [Theory]
+    [InlineData("3", "retry:\n  attempts: 3\n")]
+    [InlineData("3.", "retry:\n  attempts: \"3.\"\n")]
+    [InlineData("many", "retry:\n  attempts: many\n")]
+    public void Keeps_a_number_as_it_was_typed(string typed, string yaml)
+    {
+        var draft = JobDraft.New();
+
+        draft.SetNumber("retry.attempts", typed);
+
+        Assert.EndsWith(yaml, draft.Yaml, StringComparison.Ordinal);
+        Assert.Equal(typed, draft.Text("retry.attempts"));
+    }
+
+    [Theory]
+    [InlineData("name: [", "Invalid YAML: line")]
+    [InlineData("", "A job must be a YAML mapping")]
+    [InlineData("- name: a", "A job must be a YAML mapping")]
+    [InlineData("name: a\n---\nname: b", "The YAML contains multiple documents")]
+    public void Goes_on_showing_the_last_document_while_the_yaml_cannot_be_read(string yaml, string why)
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup);
+
+        draft.Write(yaml);
+
+        Assert.StartsWith(why, draft.Unreadable, StringComparison.Ordinal);
+        Assert.Equal("backup.sh", draft.Text("work.command"));
+        Assert.Equal(yaml, draft.Yaml);
+        Assert.Null(draft.Definition);
+    }
+
+    [Fact]
+    public void Refuses_another_name_for_the_job_that_is_edited()
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup);
+        var edited = JobDraft.Of(draft.Definition!);
+
+        edited.Write(Backup.Replace("backup\n", "restore\n", StringComparison.Ordinal));
+
+        Assert.Contains("does not match the name in the URL", edited.ProblemOf("name")!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("*/5 * * * *")]
+    [InlineData("@daily")]
+    [InlineData("true")]
+    [InlineData("on")]
+    [InlineData("0755")]
+    [InlineData("1e3")]
+    [InlineData("~")]
+    [InlineData("a: b # c")]
+    [InlineData("- a")]
+    [InlineData(" a ")]
+    [InlineData("'a' \"b\" \\n")]
+    [InlineData("one\ntwo")]
+    [InlineData("one\ntwo\n")]
+    [InlineData("one\n\n\n")]
+    [InlineData("if a\nthen\n  b \"c\"\n\td\nfi\n")]
+    [InlineData("  a\nb")]
+    [InlineData("\n")]
+    [InlineData("a \nb")]
+    [InlineData("a\r\nb")]
+    [InlineData("é 🎉 <b>&amp;</b>")]
+    [InlineData("🎉\nb")]
+    [InlineData("%d {{x}} [y] !z |")]
+    public void Reads_every_text_back_from_its_yaml(string text)
+    {
+        var draft = JobDraft.New();
+        draft.Set("work.command", text);
+
+        var again = JobDraft.New();
+        again.Write(draft.Yaml);
+
+        Assert.Null(again.Unreadable);
+        Assert.Equal(text, again.Text("work.command"));
+    }
+
+    [Fact]
+    public void Writes_a_script_as_the_lines_that_it_has()
+    {
+        var draft = JobDraft.New();
+
+        draft.Set("work.command", "set -e\nbackup.sh\n");
+
+        Assert.Equal("work:\n  kind: shell\n  command: |\n    set -e\n    backup.sh\n", draft.Yaml);
+    }
+
+    [Fact]
+    public void Begins_in_the_zone_of_whoever_writes_it()
+    {
+        Assert.Equal("timezone: Europe/Berlin\nwork:\n  kind: shell\n", JobDraft.New("Europe/Berlin").Yaml);
+        Assert.Equal("work:\n  kind: shell\n", JobDraft.New("UTC").Yaml);
+    }
+
+    [Fact]
+    public void Says_that_a_name_is_taken_before_anything_is_saved()
+    {
+        var draft = JobDraft.New(isTaken: name => name.Value == "backup");
+
+        draft.Set("name", "backup");
+        Assert.Equal("is already used by another job", draft.ProblemOf("name")!.Message);
+
+        draft.Set("name", "backup-2");
+        Assert.Null(draft.ProblemOf("name"));
+    }
+
+    [Fact]
+    public void Knows_which_of_the_jobs_before_it_do_not_exist()
+    {
+        var draft = JobDraft.New();
+        draft.Write("name: report\nafter: {jobs: [load, extarct, Not A Name]}\nwork: {kind: noop}\n");
+
+        Assert.Equal(["extarct"], draft.MissingParents(job => job.Value == "load"));
+    }
+
+    [Fact]
+    public void Copies_a_job_under_a_name_of_its_own()
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup);
+
+        var copy = JobDraft.CopyOf(draft.Definition!, JobId.Of("backup-2"));
+
+        Assert.Equal("backup-2", copy.Text("name"));
+        Assert.Equal(draft.Definition! with { Name = JobId.Of("backup-2") }, copy.Definition);
+    }
+}

@@ -1,0 +1,51 @@
+using Dcron.Core.Work;
+using Dcron.Ui.Editor;
+
+namespace Dcron.Ui.Tests.Editor;
+
+public sealed class PastedLineSpec
+{
+    [Theory]
+    [InlineData("0 3 * * * root /srv/run.sh", "root", "/srv/run.sh", "Runs as root, the user named in the line")]
+    [InlineData("0 3 * * * /srv/run.sh -x", null, "/srv/run.sh -x", "Runs as the node's user")]
+    [InlineData("SHELL=/bin/bash\n0 3 * * * bash -c date", null, "bash -c date", "Runs as the node's user")]
+    public void Finds_out_who_runs_the_command_and_says_so(string line, string? user, string command, string note)
+    {
+        var pasted = PastedLine.Read(line, "Europe/Berlin");
+
+        var work = Assert.IsType<ShellWork>(pasted.Job?.Work);
+        Assert.Equal((user, command, note, null, "Europe/Berlin"), (work.User, work.Command, pasted.Note, pasted.Question, pasted.Job.Schedule.TimeZone));
+    }
+
+    [Fact]
+    public void Asks_where_a_word_can_be_the_account_or_the_command()
+    {
+        const string line = "0 3 * * * joe /srv/run.sh";
+        var asking = PastedLine.Read(line, "UTC");
+
+        Assert.Equal(("joe", "0 3 * * *", new ShellWork()), (asking.Question, asking.Job?.Schedule.Text, asking.Job?.Work));
+        Assert.Equal(("joe", "/srv/run.sh"), Answered(true));
+        Assert.Equal((null, "joe /srv/run.sh"), Answered(false));
+
+        static (string? User, string? Command) Answered(bool namesAccount) =>
+            PastedLine.Read(line, "UTC", namesAccount) is { Question: null, Job.Work: ShellWork work } ? (work.User, work.Command) : default;
+    }
+
+    [Theory]
+    [InlineData("61 3 * * * date", "'61' is not a valid minute")]
+    [InlineData("61 3 * * * joe /srv/run.sh", "'61' is not a valid minute")]
+    [InlineData("0 0 3 * * * root date", "write '0 3 * * * root date'")]
+    [InlineData("MAILTO=joe", "it has no command")]
+    public void Says_why_a_line_makes_no_job(string line, string note)
+    {
+        var pasted = PastedLine.Read(line, "UTC");
+
+        Assert.Null(pasted.Job);
+        Assert.Contains(note, pasted.Note);
+    }
+
+    [Theory]
+    [InlineData("0 3 * * * joe /srv/run.sh\n61 * * * * x")]
+    [InlineData("@daily a\n@daily b\n")]
+    public void Takes_several_lines_for_what_they_are(string text) => Assert.Equal(new PastedLine(null, 2, null), PastedLine.Read(text, "UTC"));
+}

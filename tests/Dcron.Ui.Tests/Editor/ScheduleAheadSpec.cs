@@ -1,0 +1,16 @@
+using Dcron.Ui.Editor;
+
+namespace Dcron.Ui.Tests.Editor;
+
+public sealed class ScheduleAheadSpec
+{
+    // In Berlin clocks are set forward at 01:00 UTC on the 29th.
+    [Theory]
+    [InlineData("2026-03-28T23:30:00Z", "DST: clocks go forward that day")]
+    [InlineData("2026-03-29T03:00:00Z", "DST: clocks go forward that day")]
+    [InlineData("2026-03-28T03:00:00Z", null)]
+    [InlineData("2026-03-29T23:30:00Z", null)]
+    [InlineData("2026-10-25T03:00:00Z", "DST: clocks go back that day")]
+    public void Marks_the_day_on_which_clocks_are_set(string at, string? mark) =>
+        Assert.Equal(mark, ScheduleAhead.ClockChange(DateTimeOffset.Parse(at, System.Globalization.CultureInfo.InvariantCulture), "Europe/Berlin"));
+}

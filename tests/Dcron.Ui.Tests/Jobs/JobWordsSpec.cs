@@ -1,0 +1,42 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Tests.Jobs;
+
+public sealed class JobWordsSpec
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(Outcome.Succeeded, "ok")]
+    [InlineData(Outcome.Skipped, "ok")]
+    [InlineData(Outcome.Cancelled, "ok")]
+    [InlineData(Outcome.Failed, "bad")]
+    [InlineData(Outcome.TimedOut, "bad")]
+    [InlineData(Outcome.Lost, "bad")]
+    public void Warns_of_a_job_whose_last_run_failed_and_of_no_other(Outcome last, string kind)
+    {
+        var name = JobId.Of("a");
+        var job = new JobView(
+            new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [],
+            [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "", Noon)]);
+
+        Assert.Equal(kind, JobWords.Status(job).Kind);
+    }
+
+    [Fact]
+    public void Calls_no_job_healthy_that_cannot_run()
+    {
+        var name = JobId.Of("a");
+        var job = new JobView(new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [], []);
+
+        Assert.Equal(("warn", "Cannot run"), JobWords.Status(job, "none of 3 executors has gpu=a100"));
+        Assert.Equal(("ok", "Scheduled"), JobWords.Status(job));
+        Assert.Equal(("stopped", "Upstream job paused"), JobWords.Status(job, isUpstreamPaused: true));
+        Assert.Equal(("bad", "Failing: missed deadline"), JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] }));
+    }
+}

@@ -1,0 +1,31 @@
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Tests.Jobs;
+
+public sealed class JobsAddressSpec
+{
+    [Theory]
+    [InlineData("jobs")]
+    [InlineData("jobs?q=a%20%26%20b%3D%22c%22%20%C3%A9")]
+    [InlineData("jobs?label=team%3Dbilling%3Deu&state=paused&outcome=failed&node=n%2F1")]
+    [InlineData("jobs?sort=next&order=desc")]
+    [InlineData("jobs?order=desc")]
+    public void Gives_back_the_address_that_was_read(string address) =>
+        Assert.Equal(address, JobsAddress.Of(JobsAddress.Read("https://example.org/cron/" + address)));
+
+    [Fact]
+    public void Says_all_that_a_query_asks_for()
+    {
+        var query = new JobQuery("back up", new JobLabel("team", "ops"), "running", "timedout", "n1", JobSort.Last, Descending: true);
+
+        Assert.Equal(query, JobsAddress.Read("http://localhost/" + JobsAddress.Of(query)));
+    }
+
+    [Theory]
+    [InlineData("jobs?sort=colour&order=up&label=none&q=&other=1")]
+    [InlineData("jobs?")]
+    public void Shows_all_jobs_where_the_address_says_nothing_that_is_understood(string address) =>
+        Assert.Equal(JobQuery.All, JobsAddress.Read("http://localhost/" + address));
+}

@@ -1,0 +1,109 @@
+using Dcron.Actors.Protocol;
+using Dcron.Application.Changes;
+using Dcron.Application.Jobs;
+using Dcron.Core.Changes;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Changes;
+using Dcron.Ui.Editor;
+using Dcron.Ui.Jobs;
+
+namespace Dcron.Ui.Tests.Jobs;
+
+public sealed class ManyJobsSpec
+{
+    private readonly FakeClient client = new();
+
+    [Fact]
+    public async Task Pauses_each_job_with_the_reason()
+    {
+        var jobs = await PutAsync("a", "b", "c");
+
+        var commands = await MakeAsync(Proposal.Pause(jobs, "maintenance", "", null));
+
+        Assert.True(commands.Ended.IsCompleted);
+        Assert.Equal((3, 0), (commands.Answered, commands.Refused.Count));
+        foreach (var job in jobs) Assert.Equal("maintenance", (await FindAsync(job))!.Pause!.Reason);
+    }
+
+    [Fact]
+    public async Task Tells_of_each_job_that_was_not_deleted_and_why()
+    {
+        var jobs = await PutAsync("a", "b", "c");
+        await client.SendAsync(new JobCommand.Put(jobs[1].Definition with { Description = "edited" }), CancellationToken.None);
+        client.Forget(jobs[2].Definition.Name);
+
+        var commands = await MakeAsync(Proposal.Delete(jobs));
+
+        Assert.Equal(["b", "c"], commands.Refused.Select(r => r.Thing));
+        Assert.Contains("was changed by someone else in the meantime", commands.Refused[0].Text, StringComparison.Ordinal);
+        Assert.Equal("it has been deleted", commands.Refused[1].Text);
+        Assert.Null(await FindAsync(jobs[0]));
+        Assert.NotNull(await FindAsync(jobs[1]));
+    }
+
+    [Fact]
+    public async Task Changes_one_label_and_nothing_else()
+    {
+        var jobs = await PutAsync("a");
+
+        await MakeAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.Edit!));
+
+        var job = (await FindAsync(jobs[0]))!.Definition;
+        Assert.Equal(jobs[0].Definition with { Labels = jobs[0].Definition.Labels.Remove("old").Add("team", "ops") }, job);
+    }
+
+    [Fact]
+    public async Task Runs_each_job_once_under_one_name()
+    {
+        await new JobService(client.Guarded(), client.Anybody()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Ended;
+
+        var runs = client.Commands.OfType<JobCommand.Run>().ToList();
+        Assert.Equal(["a", "b"], runs.Select(r => r.Job.Value).Order());
+        Assert.Single(runs.Select(r => r.Suffix).Distinct());
+    }
+
+    [Fact]
+    public async Task Says_that_nobody_knows_where_no_scheduler_answers()
+    {
+        var jobs = await PutAsync("a");
+        client.Fault = new SchedulerUnavailableException("no scheduler within 10 s");
+
+        var commands = await MakeAsync(Proposal.Resume(jobs));
+
+        Assert.Equal("no response, so the change may or may not have been applied: no scheduler within 10 s", Assert.Single(commands.Refused).Text);
+    }
+
+    [Fact]
+    public async Task Names_the_jobs_that_ran_after_a_deleted_one_and_stay()
+    {
+        var load = (await PutAsync("load"))[0] with { Followers = [JobId.Of("stock"), JobId.Of("report")] };
+        var report = (await PutAsync("report"))[0] with { Followers = [JobId.Of("mail")] };
+
+        Assert.Equal(["report", "stock"], OrphanedDependents.By([load]).Select(j => j.Value));
+        Assert.Equal(["mail", "stock"], OrphanedDependents.By([load, report]).Select(j => j.Value));
+    }
+
+    private async Task<ChangeRun> MakeAsync(Proposal proposal)
+    {
+        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client.Guarded(), TimeProvider.System, isUndo: false).TakeAsync(step));
+        await run.Ended;
+        return run;
+    }
+
+    private async Task<List<JobView>> PutAsync(params string[] names)
+    {
+        var jobs = new List<JobView>();
+        foreach (var name in names)
+        {
+            var draft = JobDraft.New();
+            draft.Write($"name: {name}\nschedule: 0 3 * * *\nlabels: {{old: '1'}}\nwork: {{kind: noop}}");
+            await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
+            jobs.Add((await client.FindJobAsync(JobId.Of(name), CancellationToken.None))!);
+        }
+
+        return jobs;
+    }
+
+    private Task<JobView?> FindAsync(JobView job) => client.FindJobAsync(job.Definition.Name, CancellationToken.None);
+}

@@ -1,0 +1,35 @@
+using Dcron.Application.Jobs;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Editor;
+
+namespace Dcron.Ui.Tests.Jobs;
+
+public sealed class RestoringSpec
+{
+    private readonly FakeClient client = new();
+
+    [Fact]
+    public async Task Undoes_a_deletion_and_tells_what_stays_gone()
+    {
+        foreach (var name in new[] { "backup", "taken" }) await PutAsync(name, "0 3 * * *");
+        var jobs = new List<JobView>();
+        foreach (var name in new[] { "backup", "taken" }) jobs.Add((await client.FindJobAsync(JobId.Of(name), CancellationToken.None))!);
+        foreach (var job in jobs) await client.SendAsync(new JobCommand.Delete(job.Definition.Name), CancellationToken.None);
+        await PutAsync("taken", "0 5 * * *");
+
+        var undo = new JobService(client.Guarded(), client.Anybody()).RestoreAll([JobId.Of("forgotten"), .. jobs.Select(job => job.Definition.Name)]);
+        await undo.Ended;
+
+        Assert.Equal(jobs[0].Definition, (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition);
+        Assert.Equal([("forgotten", "the deleted job is no longer retained"), ("taken", "another job with this name now exists")],
+            undo.Refused.Select(r => (r.Thing, r.Text)));
+    }
+
+    private async Task PutAsync(string name, string schedule)
+    {
+        var draft = JobDraft.New();
+        draft.Write($"name: {name}\nschedule: {schedule}\nwork: {{kind: noop}}");
+        await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
+    }
+}

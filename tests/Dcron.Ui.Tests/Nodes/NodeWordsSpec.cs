@@ -1,0 +1,23 @@
+using System.Collections.Immutable;
+using Dcron.Core.Nodes;
+using Dcron.Ui.Nodes;
+
+namespace Dcron.Ui.Tests.Nodes;
+
+public sealed class NodeWordsSpec
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Calls_a_node_that_is_out_of_work_so_and_not_well()
+    {
+        var node = Node("n1") with { Drain = new Drain("n1", "new disk", "Ada", Noon) };
+
+        Assert.Equal(("stopped", "drained", "drained, active scheduler, 2 running"), (NodeWords.Kind(node), NodeWords.State(node), NodeWords.Doing(node, "n1", running: 2)));
+        Assert.Equal(("ok", "up", ""), (NodeWords.Kind(Node("n2")), NodeWords.State(Node("n2")), NodeWords.Doing(Node("n2"), "n1", running: 0)));
+        Assert.Equal("unreachable", NodeWords.Doing(node with { Status = "unreachable" }, "n1", running: 2));
+    }
+
+    private static NodeView Node(string name) =>
+        new(name, "127.0.0.1:1", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, "up", Armed: 0, Running: 0, Queued: 0, ClockOffset: null);
+}

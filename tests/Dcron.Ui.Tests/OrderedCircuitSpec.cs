@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using Dcron.Ui.Layout;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Tests;
+
+public sealed class OrderedCircuitSpec
+{
+    [Fact]
+    public async Task An_acknowledgement_does_not_overtake_a_click_that_waits_for_a_render()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var (circuit, dispatcher, seen) = (new OrderedCircuit(), Dispatcher.CreateDefault(), new ConcurrentQueue<string>());
+        await dispatcher.InvokeAsync(() => circuit.OnCircuitOpenedAsync(null!, cancel));
+        var (sent, acknowledged) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        using var resumed = new ManualResetEventSlim();
+        var rendering = Task.Run(() => dispatcher.InvokeAsync(RenderAsync), cancel);
+        await sent.Task;
+
+        var click = circuit.CreateInboundActivityHandler(_ => dispatcher.InvokeAsync(() => seen.Enqueue("click")))(null!);
+        var acknowledgement = circuit.CreateInboundActivityHandler(_ => Task.FromResult(acknowledged.TrySetResult()))(null!);
+        resumed.Set();
+
+        await Task.WhenAll(rendering, click, acknowledgement);
+        Assert.Equal(["click", "old handlers discarded"], seen);
+
+        // Like Blazor's renderer, on a thread that is suspended right after it has sent the changes.
+        async Task RenderAsync()
+        {
+            sent.SetResult();
+            resumed.Wait(cancel);
+            await acknowledged.Task;
+            seen.Enqueue("old handlers discarded");
+        }
+    }
+}

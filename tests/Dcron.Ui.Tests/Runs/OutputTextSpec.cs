@@ -1,0 +1,62 @@
+using Dcron.Core.Executions;
+using Dcron.Ui.Runs;
+
+namespace Dcron.Ui.Tests.Runs;
+
+public sealed class OutputTextSpec
+{
+    private readonly OutputText text = new();
+    private long offset;
+
+    [Fact]
+    public void Counts_the_lines_that_there_are()
+    {
+        Write("one\n");
+        Assert.Equal("1 line", text.Count);
+
+        Write("two\nthr");
+        Write("ee");
+
+        Assert.Equal("3 lines", text.Count);
+        Assert.Equal([1, 2, 3], text.Select(null).Select(l => l.Number));
+    }
+
+    [Fact]
+    public void Tells_about_how_many_lines_there_are_where_the_middle_is_not_kept()
+    {
+        var lines = Enumerable.Range(1, 20_000).Select(i => $"line {i:00000} of many\n").Append("fatal: no space left\n").ToList();
+        Write(string.Concat(lines.Take(1500)));
+        Write(string.Concat(lines.TakeLast(1500)), skipped: lines[1500..^1500].Sum(l => l.Length));
+
+        Assert.Equal("3,000 of about 20,000 lines", text.Count);
+        Assert.Equal("fatal: no space left", Text(text.Select(null)[^1]));
+    }
+
+    [Fact]
+    public void Numbers_no_line_after_some_that_nobody_counted()
+    {
+        Write("one\ntw");
+        Write("last\n", skipped: 4_200_000);
+
+        Assert.Equal([("one", 1), ("tw", 2), ("… 4.2 MB truncated …", null), ("last", null)], text.Select("").Select(l => (Text(l), l.Number)));
+        Assert.Equal("last", Text(Assert.Single(text.Select("LAST"))));
+    }
+
+    [Fact]
+    public void Says_that_the_first_of_endless_lines_are_forgotten()
+    {
+        for (var i = 0; i < 100; i++) Write(string.Concat(Enumerable.Range((i * 300) + 1, 300).Select(n => n + "\n")));
+
+        Assert.Matches("^the last [0-9,]+ of 30,000 lines$", text.Count);
+        Assert.Equal(("30000", 30_000), (Text(text.Select(null)[^1]), text.Select(null)[^1].Number));
+    }
+
+    private static string Text(OutputLine line) => string.Concat(line.Text.Spans.Select(s => s.Text));
+
+    private void Write(string written, long skipped = 0)
+    {
+        var from = offset + skipped;
+        offset = from + written.Length;
+        text.Add(new OutputPart(from, written, offset, skipped));
+    }
+}
