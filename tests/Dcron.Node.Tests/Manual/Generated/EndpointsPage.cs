@@ -10,7 +10,7 @@ internal static class EndpointsPage
     public static string Render(EndpointDataSource source) => string.Join('\n', (string[])
     [
         "# API endpoints and errors", "",
-        "[HTTP API](http-api.md) describes the conventions, and where to find parameters and schemas.", "",
+        "[HTTP API](http-api.md) describes the conventions, and where to find parameters and schemas. This page is generated from the code.", "",
         "## Endpoints", "",
         .. Markdown.Table(["Request", "Description"], [.. source.Endpoints.OfType<RouteEndpoint>().Where(IsPublic).Select(RowOf)]),
         "## Errors", "",
