@@ -15,6 +15,7 @@ using Dcron.Runners.Platform;
 namespace Dcron.Actors.Tests.Membership;
 
 /// <summary>Two real scheduler nodes, of which the first keeps the list in a store that the spec can take away.</summary>
+[SystemTest]
 public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Settings("a"), "members", output)
 {
     private readonly ActorSystem other = ActorSystem.Create("members", Settings("b"));

@@ -14,6 +14,7 @@ using Dcron.Runners.Platform;
 namespace Dcron.Actors.Tests.Membership;
 
 /// <summary>Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before it can tell the executor.</summary>
+[SystemTest]
 public sealed class StrandedMemberSpec : IAsyncDisposable
 {
     private readonly ActorSystem s1 = Start("s1", NodeRoles.Scheduler);

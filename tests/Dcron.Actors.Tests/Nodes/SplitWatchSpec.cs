@@ -8,6 +8,7 @@ using Dcron.Actors.Tests.Wire;
 namespace Dcron.Actors.Tests.Nodes;
 
 /// <summary>Real nodes on a network that the test can break, one link at a time.</summary>
+[SystemTest]
 public sealed class SplitWatchSpec : IAsyncLifetime
 {
     private readonly Dictionary<string, ActorSystem> nodes = new[] { "s1", "s2", "s3", "e1", "e2" }.ToDictionary(n => n, Start);
