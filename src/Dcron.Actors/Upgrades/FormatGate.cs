@@ -79,9 +79,9 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
         var stored = await mark.ReadFormatAsync(cancel);
         var rollback = stored switch
         {
-            StoreFormat.V1 => "rollback to 0.1.0 or 0.2.0 is possible",
-            StoreFormat.V2 => "rollback to 0.2.0 is possible",
-            _ => "earlier releases refuse this store",
+            StoreFormat.V1 => "rollback to 0.1.0, 0.2.0 or 0.3.0 is possible",
+            StoreFormat.V2 => "rollback to 0.2.0 or 0.3.0 is possible",
+            _ => "rollback to 0.3.0 is possible",
         };
         var newer = Enum.GetValues<StoreFormat>().Where(format => format > stored).Select(format => HoldersOf(format) is { Count: > 0 } holders
             ? $"; format {format:D} is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}"

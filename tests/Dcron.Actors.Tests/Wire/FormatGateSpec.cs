@@ -34,7 +34,8 @@ public sealed class FormatGateSpec
 
         Assert.False(gate.TryPass(StoreFormat.V3));
         Assert.Equal(
-            "Storage format 2: rollback to 0.2.0 is possible; format 3 is held back by other", await gate.DescribeAsync(TestContext.Current.CancellationToken));
+            "Storage format 2: rollback to 0.2.0 or 0.3.0 is possible; format 3 is held back by other",
+            await gate.DescribeAsync(TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -46,7 +47,7 @@ public sealed class FormatGateSpec
         Assert.False(gate.TryPass(StoreFormat.V3));
         await PassAsync(gate, StoreFormat.V3);
 
-        Assert.Equal("Storage format 3: earlier releases refuse this store", await gate.DescribeAsync(TestContext.Current.CancellationToken));
+        Assert.Equal("Storage format 3: rollback to 0.3.0 is possible", await gate.DescribeAsync(TestContext.Current.CancellationToken));
     }
 
     private static Task PassAsync(FormatGate gate, StoreFormat format) =>

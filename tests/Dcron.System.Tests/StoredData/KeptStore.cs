@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Dcron.SystemTests.EndToEnd;
@@ -13,7 +15,12 @@ namespace Dcron.SystemTests.StoredData;
 /// <summary>A store of one kind in a folder of its own, which can be packed into a file and made again from it. SQLite's lies in the node's data folder, and needs no more.</summary>
 internal class KeptStore : IAsyncDisposable
 {
+    public const string KeyFolder = "channel-keys";
+
     public static readonly string[] Kinds = ["sqlite", "postgresql", "etcd"];
+
+    // The directories of a data folder that a node cannot create again.
+    private static readonly string[] KeptFolders = [KeyFolder, StoredCrontabs.Folder, StoredJobs.Node + ".shims"];
 
     protected KeptStore()
     {
@@ -25,6 +32,9 @@ internal class KeptStore : IAsyncDisposable
     public string Data => Path.Combine(Folder, "data");
 
     public string Answers => Path.Combine(Folder, "answers.json");
+
+    /// <summary>The sockets that the writer's shims left behind.</summary>
+    public IReadOnlyList<string> ShimSockets { get; private set; } = [];
 
     /// <summary>As for <c>--config</c>, beside <c>single.conf</c>.</summary>
     public virtual string[] Configs => [];
@@ -44,16 +54,35 @@ internal class KeptStore : IAsyncDisposable
     {
         await ZipFile.ExtractToDirectoryAsync(file, Folder);
         await BelongToThisBootAsync();
+        ShimSockets = FindSockets();
+        foreach (var socket in ShimSockets) ReplaceWithDeadSocket(socket);
         await LoadAsync();
     }
 
-    /// <summary>What the node makes anew, its keys, is left out.</summary>
+    /// <summary>What the node creates again is left out. A zip file cannot hold a socket, so each becomes an empty file.</summary>
     public async Task PackAsync(string file)
     {
         await SaveAsync();
-        foreach (var folder in Directory.GetDirectories(Data)) Directory.Delete(folder, recursive: true);
+        foreach (var folder in Directory.GetDirectories(Data).ExceptBy(KeptFolders, Path.GetFileName)) Directory.Delete(folder, recursive: true);
+        foreach (var socket in FindSockets())
+        {
+            File.Delete(socket);
+            await File.WriteAllTextAsync(socket, "");
+        }
+
         File.Delete(file);
         await ZipFile.CreateFromDirectoryAsync(Folder, file, CompressionLevel.SmallestSize, includeBaseDirectory: false);
+    }
+
+    private string[] FindSockets() => Directory.GetFiles(Data, "*.sock", SearchOption.AllDirectories);
+
+    // Closing a socket deletes the path that it was bound to, so it is moved first.
+    private void ReplaceWithDeadSocket(string path)
+    {
+        var bound = Path.Combine(Folder, "socket");
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        socket.Bind(new UnixDomainSocketEndPoint(bound));
+        File.Move(bound, path, overwrite: true);
     }
 
     // It was the node's process that was killed, not its machine: what it had noted of its work counts as long as the machine runs.
@@ -62,8 +91,17 @@ internal class KeptStore : IAsyncDisposable
         const string BootId = "/proc/sys/kernel/random/boot_id";
         if (!File.Exists(BootId)) return;
         var boot = (await File.ReadAllTextAsync(BootId)).Trim();
+        var written = File.ReadLines(Path.Combine(Data, StoredJobs.Node + ".starts")).First().Split('\t')[2];
         foreach (var starts in Directory.GetFiles(Data, "*.starts"))
             await File.WriteAllTextAsync(starts, Regex.Replace(await File.ReadAllTextAsync(starts), @"^(?<process>N\t[^\t]+\t).+$", "${process}" + boot, RegexOptions.Multiline | RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(5)));
+
+        var crontabs = Path.Combine(Data, StoredCrontabs.Folder);
+        // All boot IDs have the same length, so the replacement is safe in the binary state file too.
+        foreach (var file in Directory.Exists(crontabs) ? Directory.GetFiles(crontabs) : [])
+        {
+            var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(file));
+            await File.WriteAllBytesAsync(file, Encoding.Latin1.GetBytes(text.Replace(written, boot, StringComparison.Ordinal)));
+        }
     }
 
     public virtual async ValueTask DisposeAsync() => await Folders.DeleteAsync(Folder);

@@ -12,6 +12,8 @@ internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byP
 
     public IEnumerable<string> Paths => ByPath.Keys;
 
+    public IEnumerable<JsonElement> All => ByPath.Values;
+
     public StoredAnswers Only(Func<string, bool> path) => new(ByPath.Where(answer => path(answer.Key)).ToDictionary());
 
     public static async Task<StoredAnswers> AskAsync(TestNode node, IEnumerable<string> paths)

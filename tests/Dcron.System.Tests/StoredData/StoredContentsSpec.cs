@@ -1,8 +1,12 @@
 using System.Collections;
 using System.Text.Json;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Alerts;
+using Dcron.Core.Changes;
+using Dcron.Core.Channels;
+using Dcron.Core.Jobs;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -13,60 +17,143 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>The kept stores of format 2 contain what <see cref="StoredDataSpec"/> claims to read.</summary>
+/// <summary>The kept stores from format 2 on contain what <see cref="StoredDataSpec"/> claims to read.</summary>
 public sealed class StoredContentsSpec(SharedPostgres postgres)
 {
+    private static readonly string[] Partitions = [.. Enumerable.Range(0, StoredFeatures.Partitions).Select(index => $"partition-{index}")];
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("sqlite")]
-    [InlineData("postgresql")]
-    [InlineData("etcd")]
-    public async Task Format_2_holds_something_of_every_kind(string kind)
+    [InlineData(StoreFormat.V2, "sqlite")]
+    [InlineData(StoreFormat.V2, "postgresql")]
+    [InlineData(StoreFormat.V2, "etcd")]
+    [InlineData(StoreFormat.V3, "sqlite")]
+    [InlineData(StoreFormat.V3, "postgresql")]
+    [InlineData(StoreFormat.V3, "etcd")]
+    public async Task A_format_holds_something_of_every_kind(StoreFormat format, string kind)
     {
         await using var store = await KeptStore.StartAsync(kind, postgres);
-        await store.UnpackAsync(StoredDataMaker.PathOf("2", kind + ".zip"));
+        await store.UnpackAsync(StoredDataMaker.PathOf($"{format:D}", kind + ".zip"));
         var config = NodeConfig.Load(["single.conf", .. store.Configs], [$"dcron.data-dir={store.Data}", .. store.Settings], new Hashtable());
         var answers = JsonElement.Parse(await File.ReadAllTextAsync(store.Answers, Cancel));
 
         foreach (var path in (string[])["/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails"])
             Assert.NotEqual(0, answers.GetProperty(path).GetProperty("items").GetArrayLength());
-        await AssertJournalAsync(config);
+
+        // The plugins go by the HOCON; the connection string is only for writing to PostgreSQL.
+        await using (var journal = new TargetJournal(config.Storage with { Journal = null }))
+        {
+            await AssertJournalAsync(journal);
+            if (format >= StoreFormat.V3)
+            {
+                AssertFormat3Answers(answers);
+                await AssertFormat3JournalAsync(journal);
+                await AssertChannelsAsync(journal, store);
+                AssertNodeFiles(store);
+            }
+        }
 
         await using var history = HistoryStore.Of(config.Storage);
         var packed = JobId.Of(StoredFeatures.Packed);
         var (all, inRows) = (await history.ListAsync(packed, null, 100, Cancel), await history.Rows.ListAsync(packed, null, 100, Cancel));
-        Assert.Equal(StoreFormat.V2, await history.Rows.ReadFormatAsync(Cancel));
+        Assert.Equal(format, await history.Rows.ReadFormatAsync(Cancel));
         var onlyInPacks = all.Items.Select(e => e.Id).Except(inRows.Items.Select(e => e.Id));
         Assert.Contains(onlyInPacks, id => answers.TryGetProperty($"/api/executions/{id}", out _));
     }
 
-    private static async Task AssertJournalAsync(NodeConfig config)
+    private static async Task AssertJournalAsync(TargetJournal journal)
     {
-        // The plugins go by the HOCON; the connection string is only for writing to PostgreSQL.
-        await using var journal = new TargetJournal(config.Storage with { Journal = null });
-        Assert.Contains(await ReplayedAsync("access"), entry => entry.Manifest == "ate");
-        Assert.Contains((await ReplayedAsync("alerts")).Select(Read), entry => entry is AlertEntry { Alerts.IsEmpty: false });
+        Assert.Contains(await ReplayedAsync(journal, "access"), entry => entry.Manifest == "ate");
+        Assert.Contains(await DecodedAsync<AlertEntry>(journal, "alerts"), entry => !entry.Alerts.IsEmpty);
 
-        var changes = (await ReplayedAsync("links")).Select(Read).OfType<RegistryChange>().ToList();
+        var changes = await DecodedAsync<RegistryChange>(journal, "links");
         Assert.Equal([StoredJobs.OtherNode], changes.SelectMany(change => change.Added).Select(node => node.Name));
         Assert.Empty(changes.SelectMany(change => change.Gone));
 
-        for (var partition = 0; partition < StoredFeatures.Partitions; partition++)
+        foreach (var partition in Partitions)
         {
-            var entries = await ReplayedAsync($"partition-{partition}");
+            var entries = await ReplayedAsync(journal, partition);
             Assert.Contains(entries, entry => entry.Manifest == "ps");
             Assert.Contains(entries, entry => entry is { Manifest: "pe", Bytes: [0, ..] });
         }
+    }
 
-        static object Read(Stored entry) => new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
-
-        // What recovery reads: the latest snapshot and the events after it.
-        async Task<List<Stored>> ReplayedAsync(string stream)
+    // StoredDataSpec compares these answers with those of the current node.
+    private static void AssertFormat3Answers(JsonElement answers)
+    {
+        foreach (var (name, document) in StoredFormat3.Definitions)
         {
-            var snapshot = await journal.LoadAsync(stream, long.MaxValue, Cancel);
-            var (events, _) = await journal.ReadAsync(stream, (snapshot?.Metadata.SequenceNr ?? 0) + 1, long.MaxValue, Cancel);
-            return [.. events.Select(e => e.Payload).Prepend(snapshot?.Snapshot).OfType<Stored>()];
+            var answer = answers.GetProperty($"/api/jobs/{name}");
+            Assert.All(JsonElement.Parse(document).EnumerateObject(), field => Assert.Equal(Compact(field.Value), Compact(answer.GetProperty(field.Name))));
         }
+
+        var all = answers.EnumerateObject().Select(answer => answer.Value).ToList();
+        Assert.Equal(2, answers.GetProperty("/api/silences").GetProperty("items").GetArrayLength());
+        Assert.Equal(["ok", "ok"], all.Where(answer => answer.TryGetProperty("credentials", out _)).Select(channel => $"{channel.GetProperty("status")}"));
+        Assert.Contains(all, answer => answer.TryGetProperty("marked", out var marked) && marked.GetBoolean());
+
+        static string Compact(JsonElement value) => JsonSerializer.Serialize(value);
+    }
+
+    private static async Task AssertFormat3JournalAsync(TargetJournal journal)
+    {
+        var alerts = await DecodedAsync<AlertEntry>(journal, "alerts");
+        Assert.Equal(2, alerts.SelectMany(entry => entry.Silences).DistinctBy(silence => silence.Id).Count());
+        Assert.Contains(alerts.SelectMany(entry => entry.Watches).SelectMany(watch => watch.Open), alert => alert.Acknowledged is not null);
+        var changes = (await DecodedAsync<ChangeEntry>(journal, "changes")).SelectMany(entry => entry.Updates);
+        Assert.Contains(changes, change => change.Header.By == StoredFormat3.Editor && !change.Steps.IsEmpty);
+
+        var snapshots = await DecodedAsync<PartitionSnapshot>(journal, Partitions);
+        var jobs = snapshots.SelectMany(snapshot => snapshot.Jobs).ToList();
+        Assert.Empty(StoredFormat3.Names.Except(jobs.Select(job => job.Name.Value)));
+        Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: true } && job.Pause is not null);
+        Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: false });
+        Assert.Contains(snapshots.SelectMany(snapshot => snapshot.Adopting), process => process.Node == StoredJobs.Node);
+        var events = (await DecodedAsync<PartitionEvents>(journal, Partitions)).SelectMany(entry => entry.Events);
+        Assert.Equal(StoredFormat3.Marked, Assert.Single(events.OfType<JobEvent.MarkedSucceeded>()).Job.Value);
+    }
+
+    // The stored key decrypts the credentials, both in the journal and in the node's cache.
+    private static async Task AssertChannelsAsync(TargetJournal journal, KeptStore store)
+    {
+        var key = new ChannelKey((await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Path.Combine(store.Data, KeptStore.KeyFolder))))).Trim());
+        var cache = (ChannelEntry)Decode(new Stored("che", await File.ReadAllBytesAsync(Path.Combine(store.Data, "channels.cache"))));
+        foreach (var entries in (List<ChannelEntry>[])[await DecodedAsync<ChannelEntry>(journal, "channels"), [cache]])
+        {
+            var credentials = entries.SelectMany(entry => entry.Saved).ToDictionary(channel => channel.Name, channel => ChannelKey.Open(channel, [key]));
+            Assert.Equal((StoredFormat3.ChannelSecret, StoredFormat3.SmtpPassword), (credentials["hook"]?["secret"], credentials["mail"]?["smtp.password"]));
+        }
+    }
+
+    private static void AssertNodeFiles(KeptStore store)
+    {
+        var folder = Path.Combine(store.Data, StoredCrontabs.Folder);
+        Assert.Contains("not now", File.ReadAllText(Path.Combine(folder, "state")), StringComparison.Ordinal);
+        Assert.NotEmpty(JsonElement.Parse(File.ReadAllText(Path.Combine(folder, "files.json"))).GetProperty("files").EnumerateObject());
+        Assert.Contains(StoredCrontabs.OutboxOf(store), entry => entry.Contains("offline result", StringComparison.Ordinal));
+
+        // Each of the two executors has a command in its start ledger, and the socket of the shim that ran it.
+        Assert.Contains("\nP\thangs-", File.ReadAllText(Path.Combine(folder, "local.starts")), StringComparison.Ordinal);
+        Assert.Contains("\nP\tlost.", File.ReadAllText(Path.Combine(store.Data, "golden.starts")), StringComparison.Ordinal);
+        var shims = store.ShimSockets.Select(socket => Path.GetFileName(Path.GetDirectoryName(socket)));
+        Assert.Equal(["golden.shims", "local.shims"], shims.Distinct().Order(StringComparer.Ordinal));
+    }
+
+    private static object Decode(Stored entry) => new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
+
+    private static async Task<List<T>> DecodedAsync<T>(TargetJournal journal, params string[] streams)
+    {
+        var entries = new List<T>();
+        foreach (var stream in streams) entries.AddRange((await ReplayedAsync(journal, stream)).Select(Decode).OfType<T>());
+        return entries;
+    }
+
+    // What recovery reads: the latest snapshot and the events after it.
+    private static async Task<List<Stored>> ReplayedAsync(TargetJournal journal, string stream)
+    {
+        var snapshot = await journal.LoadAsync(stream, long.MaxValue, Cancel);
+        var (events, _) = await journal.ReadAsync(stream, (snapshot?.Metadata.SequenceNr ?? 0) + 1, long.MaxValue, Cancel);
+        return [.. events.Select(e => e.Payload).Prepend(snapshot?.Snapshot).OfType<Stored>()];
     }
 }

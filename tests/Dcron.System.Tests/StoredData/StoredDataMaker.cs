@@ -32,18 +32,26 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         clock.Put(Written - TimeProvider.System.GetUtcNow());
         using var alerts = new WebhookReceiver();
         int[] ports = [FirstPort, FirstPort + 1];
-        string[] settings = [.. StoredJobs.Settings, .. StoredFeatures.Settings(alerts), .. store.Settings, "dcron.scheduler.snapshot-after-events=800"];
+        string[] settings =
+        [
+            .. StoredJobs.Settings, .. StoredFeatures.Settings(alerts), .. StoredCrontabs.Settings, .. store.Settings,
+            $"dcron.scheduler.snapshot-after-events={StoredFeatures.SnapshotAfter}",
+        ];
+        StoredCrontabs.Deploy(lastWord: "original");
         await using var node = TestNode.Start(
             StoredJobs.Node, ports[0], ports[1], store.Data, settings, clock.Environment, [TestNode.Conf("single.conf"), .. store.Configs]);
         await node.UntilReadyAsync();
 
         await DefineAsync(node);
+        await StoredFormat3.DefineAsync(node);
+        var lines = await StoredCrontabs.DefineAsync(node);
         await StoredFeatures.DefineAsync(node, store);
         await RunAsync(node);
         await using var other = StartExecutor(node, Path.Combine(store.Folder, "other"), clock);
         await DrainAsync(node, other);
         await StoredFeatures.SettleAsync(node);
-        await (await StoredAnswers.AskAsync(node, await PathsAsync(node))).WriteAsync(store.Answers);
+        await StoredFormat3.SettleAsync(node);
+        await (await StoredAnswers.AskAsync(node, await PathsAsync(node, lines))).WriteAsync(store.Answers);
         if (kind == "sqlite")
         {
             var backup = await SendAsync(node, HttpMethod.Post, "/api/backup:create", "");
@@ -53,6 +61,8 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         await BeginAsync(node);
         await node.KillAsync();
         await other.KillAsync();
+        await StoredCrontabs.RunOfflineAsync(node, store, clock);
+        await node.Shims.DisposeAsync();
 
         Directory.Delete(Path.Combine(store.Folder, "other"), recursive: true);
         File.Delete(Path.Combine(store.Folder, "clock"));
@@ -100,16 +110,16 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         await SendAsync(node, HttpMethod.Post, $"/api/nodes/{other.Name}/drain", """{"reason":"kept for later","by":"ada"}""");
     }
 
-    private static async Task<IReadOnlyList<string>> PathsAsync(TestNode node)
+    private static async Task<IReadOnlyList<string>> PathsAsync(TestNode node, IEnumerable<string> lines)
     {
         var ended = (await ItemsAsync(node, "/api/executions?state=ended&limit=1000")).Select(e => e.GetProperty("id").GetString()!).Order(StringComparer.Ordinal);
         return
         [
-            .. StoredJobs.Names.Select(name => "/api/jobs/" + name),
+            .. StoredJobs.Names.Concat(lines).Select(name => "/api/jobs/" + name),
             .. StoredJobs.OfDkron.Keys.Append("full").Select(name => "/v1/jobs/" + name),
             .. StoredJobs.Calendars.Keys.Select(name => "/api/calendars/" + name),
             .. ended.Select(id => "/api/executions/" + id),
-            .. StoredFeatures.Paths,
+            .. StoredFeatures.Paths, .. StoredFormat3.Paths,
             "/api/jobs/revised/revisions", "/api/jobs/backfilled/backfill", "/api/jobs/backfill-held/backfill", "/api/pauses",
         ];
     }
@@ -123,13 +133,15 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         foreach (var job in new[] { "waits", "waits", "root" }) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
         await UntilAsync(node, "one side of the join has ended, the other one waits", async () =>
             (await ItemsAsync(node, "/api/executions?job=extract&state=ended")).Count == 1 && (await ItemsAsync(node, "/api/executions?job=stock&state=open")).Count == 1);
+        await StoredFormat3.BeginAsync(node);
         await Task.WhenAll(Enumerable.Range(0, Burst).Select(_ => SendAsync(node, HttpMethod.Post, "/api/jobs/burst/run", "{}")));
     }
 
     internal static async Task<IReadOnlyList<JsonElement>> ItemsAsync(TestNode node, string path) =>
         [.. (await node.GetAsync(path)).GetProperty("items").EnumerateArray()];
 
-    internal static Task UntilAsync(TestNode node, string phase, Func<Task<bool>> condition) => Until.TrueAsync(phase, condition, () => node.Log);
+    internal static Task UntilAsync(TestNode node, string phase, Func<Task<bool>> condition) =>
+        Until.TrueAsync(phase, condition, () => node.Log);
 
     internal static async Task<string> SendAsync(TestNode node, HttpMethod method, string path, string body)
     {

@@ -18,26 +18,49 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
         await store.UnpackAsync(Path.Combine(Here(), format, kind + ".zip"));
         var stored = await StoredAnswers.ReadAsync(store.Answers);
         var ports = FreePorts.Next(2);
-        var hasFeatures = format != "1";
+        var (hasFormat2, hasFormat3) = (format != "1", format is not ("1" or "2"));
+        var (names, settings) = (StoredJobs.Names.ToList(), StoredJobs.Settings.Concat(store.Settings).ToList());
+        var lines = StoredCrontabs.NamesIn(stored.All);
+        IReadOnlyDictionary<string, string> environment = new Dictionary<string, string>();
         using var alerts = new WebhookReceiver();
-        string[] features = hasFeatures ? [.. StoredFeatures.Settings(alerts), "dcron.auth.mode=required"] : [];
-        string[] settings = [.. StoredJobs.Settings, .. store.Settings, .. features];
-        await using var node = TestNode.Start(
-            StoredJobs.Node, ports[0], ports[1], store.Data, settings, [TestNode.Conf("single.conf"), .. store.Configs]);
-        if (hasFeatures) node.Http.DefaultRequestHeaders.Authorization = new("Bearer", (await StoredFeatures.ReadTokensAsync(store))["root"]);
+        if (hasFormat2)
+        {
+            names.AddRange(StoredFeatures.Names);
+            settings.AddRange([.. StoredFeatures.Settings(alerts), "dcron.auth.mode=required"]);
+        }
 
-        await node.UntilReadyAsync();
-        await HoldsAllAsync(node, stored, hasFeatures ? StoredJobs.Names.Concat(StoredFeatures.Names) : StoredJobs.Names);
-        if (hasFeatures) await StoredFeatures.AssertKeptAsync(node, store);
-        await GoesOnAsync(node);
+        if (hasFormat3)
+        {
+            names.AddRange([.. StoredFormat3.Names, .. lines]);
+            settings.AddRange(StoredCrontabs.Settings);
+            StoredCrontabs.Deploy();
+            var clock = new ShiftedClock(Path.Combine(store.Folder, "clock"));
+            clock.Put(StoredFormat3.Read - TimeProvider.System.GetUtcNow());
+            environment = clock.Environment;
+        }
+
+        await using var node = TestNode.Start(
+            StoredJobs.Node, ports[0], ports[1], store.Data, settings, environment, [TestNode.Conf("single.conf"), .. store.Configs]);
+        if (hasFormat2) node.Http.DefaultRequestHeaders.Authorization = new("Bearer", (await StoredFeatures.ReadTokensAsync(store))["root"]);
+
+        await AssertOpensAsync();
         Assert.Equal("deleted", (await UndrainAsync(node)).GetProperty("change").GetString());
+        if (hasFormat3) await StoredFormat3.AssertUsableAsync(node);
 
         Assert.Equal(0, await node.TerminateAsync());
         node.Restart();
-        await node.UntilReadyAsync();
-        await HoldsAllAsync(node, stored, hasFeatures ? StoredJobs.Names.Concat(StoredFeatures.Names) : StoredJobs.Names);
-        if (hasFeatures) await StoredFeatures.AssertKeptAsync(node, store);
-        await GoesOnAsync(node);
+        await AssertOpensAsync();
+
+        async Task AssertOpensAsync()
+        {
+            await node.UntilReadyAsync();
+            await HoldsAllAsync(node, stored, names);
+            if (hasFormat2) await StoredFeatures.AssertKeptAsync(node, store);
+            await GoesOnAsync(node);
+            if (!hasFormat3) return;
+            await StoredFormat3.AssertKeptAsync(node);
+            await StoredCrontabs.AssertKeptAsync(node, store, lines);
+        }
     }
 
     private static async Task HoldsAllAsync(TestNode node, StoredAnswers stored, IEnumerable<string> names)

@@ -9,6 +9,9 @@ internal static class StoredFeatures
 {
     public const int Partitions = 2;
 
+    /// <summary>Each partition reaches this many events with the pauses of <see cref="DefineAsync"/>, and not a second time.</summary>
+    public const int SnapshotAfter = 1700;
+
     /// <summary>Its runs are in packs.</summary>
     public const string Packed = "packed";
 
@@ -64,9 +67,12 @@ internal static class StoredFeatures
 
         var idle = Names.Skip(Jobs.Count).Select(name => $$$"""{"name":"{{{name}}}","labels":{"kind":"idle"},"schedule":"@manually","work":{"kind":"noop"}}""");
         await SendAsync(node, HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
-        await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdle);
-        var pause = (await ItemsAsync(node, "/api/pauses")).Single(p => p.GetProperty("reason").GetString() == "not needed");
-        await SendAsync(node, HttpMethod.Delete, $"/api/pauses/{pause.GetProperty("id")}", "");
+        for (var round = 0; round < 3; round++)
+        {
+            await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdle);
+            var pause = (await ItemsAsync(node, "/api/pauses")).Single(p => p.GetProperty("reason").GetString() == "not needed");
+            await SendAsync(node, HttpMethod.Delete, $"/api/pauses/{pause.GetProperty("id")}", "");
+        }
 
         await UntilAsync(node, "runs are packed", async () => (await ItemsAsync(node, $"/api/executions?job={Packed}&state=ended")).Count >= 5);
         await SendAsync(node, HttpMethod.Post, $"/api/jobs/{Packed}/pause", """{"reason":"enough"}""");

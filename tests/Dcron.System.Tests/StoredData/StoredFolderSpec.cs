@@ -12,9 +12,9 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>The data folder that release 0.2.0 initialized, and its backup file, work in this release.</summary>
+/// <summary>The data folders that earlier releases initialized, and their backup files, work in this release.</summary>
 [Collection(EndToEndCollection.Name)]
-public sealed class StoredFolderSpec : IAsyncLifetime
+public sealed class StoredFolderSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
 
@@ -22,13 +22,14 @@ public sealed class StoredFolderSpec : IAsyncLifetime
 
     private string Data => Path.Combine(folder, "data");
 
-    public async ValueTask InitializeAsync() => await ZipFile.ExtractToDirectoryAsync(PathOf("2", StoredFolderMaker.Zip), folder, Cancel);
-
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
-    [Fact]
-    public async Task The_JSON_files_are_read_completely()
+    [Theory]
+    [InlineData("2")]
+    [InlineData("3")]
+    public async Task The_JSON_files_are_read_completely(string format)
     {
+        await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.Zip), folder, Cancel);
         var nodes = TrustFolder.Read(TrustFiles.FolderIn(Data)).Cluster.Nodes;
         Assert.Equal(
             [("bronze", "executor", true), ("golden", "api executor scheduler", false), ("silver", "executor", false)],
@@ -50,9 +51,17 @@ public sealed class StoredFolderSpec : IAsyncLifetime
     }
 
     // The node always starts a year after the folder was written: its own certificate has expired by then, and the authority's never has.
-    [Fact]
-    public async Task The_node_starts_with_its_certificates_and_restores_the_backup()
+    [Theory]
+    [InlineData("2", "0.2.0")]
+    [InlineData("3", "0.3.0")]
+    public async Task The_node_starts_with_its_certificates_and_restores_the_backup(string format, string release)
     {
+        // The backup was taken from that store. It lacks the key of the managed channels, which the operator has to copy.
+        var source = Path.Combine(folder, "source");
+        await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.Zip), folder, Cancel);
+        await ZipFile.ExtractToDirectoryAsync(PathOf(format, "sqlite.zip"), source, Cancel);
+        if (format != "2") Directory.Move(Path.Combine(source, "data", KeptStore.KeyFolder), Path.Combine(Data, KeptStore.KeyFolder));
+
         var (clock, ports) = (new ShiftedClock(Path.Combine(folder, "clock")), FreePorts.Next(2));
         var now = clock.Put(Written.AddYears(1) - TimeProvider.System.GetUtcNow());
         string[] settings =
@@ -68,15 +77,14 @@ public sealed class StoredFolderSpec : IAsyncLifetime
         var revoked = (await ItemsAsync(node, "/api/certificates")).Where(item => item.GetProperty("revokedAt").ValueKind != JsonValueKind.Null);
         Assert.Equal(StoredFolderMaker.Revoked, Assert.Single(revoked).GetProperty("name").GetString());
 
-        var backup = await File.ReadAllTextAsync(PathOf("2", "backup.json"), Cancel);
-        Assert.Equal("0.2.0", JsonElement.Parse(backup).GetProperty("release").GetString());
+        var backup = await File.ReadAllTextAsync(PathOf(format, "backup.json"), Cancel);
+        Assert.Equal(release, JsonElement.Parse(backup).GetProperty("release").GetString());
         Assert.All(JsonElement.Parse(backup).GetProperty("contents").EnumerateObject(), kind => Assert.NotEqual(0, kind.Value.GetInt32()));
         await SendAsync(node, HttpMethod.Post, "/api/backup:restore", backup);
 
-        // The backup was taken from that store. It has neither history nor audit, and a restore cancels backfills and dates pauses anew.
-        await ZipFile.ExtractToDirectoryAsync(PathOf("2", "sqlite.zip"), Path.Combine(folder, "source"), Cancel);
-        var stored = await StoredAnswers.ReadAsync(Path.Combine(folder, "source", "answers.json"));
-        string[] different = ["/api/executions", "/api/alerts", "/audit", "/backfill-held", "/api/pauses"];
+        // A backup has no history, audit or silences, and a restore cancels backfills and dates pauses anew.
+        var stored = await StoredAnswers.ReadAsync(Path.Combine(source, "answers.json"));
+        string[] different = ["/api/executions", "/api/alerts", "/api/silences", "/audit", "/backfill-held", "/api/pauses"];
         var saved = stored.Only(path => !different.Any(part => path.Contains(part, StringComparison.Ordinal)));
         var pauses = (await ItemsAsync(node, "/api/pauses")).Select(pause => pause.GetProperty("reason").GetString());
         Assert.Equal(["not needed", "the database moves"], pauses.Order(StringComparer.Ordinal));

@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
-# Keeps what a release stores, for StoredDataSpec: make.sh FORMAT REVISION, such as make.sh 2 f73aca43.
+# Keeps what a release stores, for StoredDataSpec: make.sh FORMAT REVISION, such as make.sh 3 fb0397ff.
 # Publishes that revision in a folder of its own, has its node fill a store of each kind, and packs them into the folder FORMAT beside this script.
 set -euo pipefail
 format=${1:?the number of the format} revision=${2:?the revision that is released}
+if [[ -e $(dirname "$0")/$format ]]; then
+  echo "Format $format is already stored, and must not be written again." >&2
+  exit 1
+fi
 cd "$(dirname "$0")/../../.."
 
 work=$(mktemp -d)

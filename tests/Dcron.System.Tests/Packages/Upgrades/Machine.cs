@@ -4,7 +4,7 @@ using Dcron.Testing.Processes;
 namespace Dcron.SystemTests.Packages.Upgrades;
 
 /// <summary>The place of one node: its name, ports and data stay, whichever release runs there.</summary>
-/// <param name="store">Null: the node is set up by <see cref="SetUpAsync"/>, and runs its own etcd.</param>
+/// <param name="store">Null: the node is set up by <see cref="SetUpAsync"/>.</param>
 internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 {
     /// <summary>What doctor says once every node runs this release.</summary>
@@ -25,6 +25,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     };
 
     private readonly Scratch scratch = new();
+    private readonly TestShims shims = new();
     private readonly StringBuilder earlier = new();
     private readonly int port = FreePorts.Next();
     private RunningCommand? running;
@@ -73,9 +74,10 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
         return running.SaysAsync("dcron is ready");
     }
 
-    public async Task StopAsync()
+    /// <param name="signal"><c>USR2</c> leaves the running commands to the next process.</param>
+    public async Task StopAsync(string signal = "TERM")
     {
-        var ended = await running!.StopAsync();
+        var ended = await running!.StopAsync(signal);
         Assert.True(ended.ExitCode == 0, $"{name} ended with {ended.ExitCode}");
         earlier.Append(ended.Said);
         await running.DisposeAsync();
@@ -107,6 +109,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     {
         TestContext.Current.TestOutputHelper?.WriteLine($"---- {name}\n{Log}");
         if (running is not null) await running.DisposeAsync();
+        await shims.DisposeAsync();
         scratch.Dispose();
     }
 
@@ -114,6 +117,6 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     private Command Dcrond(string release, string[] arguments, string[] settings) =>
         new(Path.Combine(release, "dcrond"), [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })])
         {
-            Variables = new(Thrifty) { ["XDG_CONFIG_HOME"] = Data },
+            Variables = new(Thrifty) { ["XDG_CONFIG_HOME"] = Data, [TestShims.Variable] = shims.Value },
         };
 }

@@ -2,9 +2,16 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>The node of an earlier release, built from the repository's history and kept under artifacts/releases.</summary>
+/// <summary>The node of an earlier release, built from the repository's history and kept in the <see cref="TestCache"/>.</summary>
 internal sealed class OldRelease
 {
+    // Nothing that only checks or documents the code: a newer SDK's warning or a new advisory must not break a released commit.
+    private static readonly string[] CheapBuild =
+    [
+        "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false",
+        "-p:GenerateDocumentationFile=false", "-p:ProduceReferenceAssembly=false",
+    ];
+
     private readonly Lazy<Task<string?>> built;
 
     private OldRelease(string version, string commit) => (Version, Commit, built) = (version, commit, new(BuildAsync));
@@ -12,6 +19,8 @@ internal sealed class OldRelease
     public static OldRelease First { get; } = new("0.1.0", "25e219a");
 
     public static OldRelease Second { get; } = new("0.2.0", "f73aca43");
+
+    public static OldRelease Third { get; } = new("0.3.0", "fb0397ff");
 
     public string Version { get; }
 
@@ -27,19 +36,31 @@ internal sealed class OldRelease
 
     private async Task<string?> BuildAsync()
     {
-        var kept = Repository.PathOf($"artifacts/releases/{Commit}/dcrond");
+        var kept = TestCache.PathOf($"releases/{Commit}/dcrond");
         if (Directory.Exists(kept)) return kept;
         if ((await new Command("sh", "-c", $"git cat-file -e '{Commit}^{{commit}}'").RunAsync()).ExitCode != 0) return null;
 
         using var source = new Scratch();
         await new Command("git", "archive", "--output", source.PathOf("source.tar"), Commit).OutputAsync();
         await new Command("tar", "-xf", "source.tar") { Folder = source.Folder }.OutputAsync();
-        var publish = new Command(
-            "dotnet", "publish", "src/Dcron.Node", "--configuration", "Release", "--output", kept + ".part", "--verbosity", "quiet", "-m:1",
-            "-p:RunAnalyzers=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false");
-        await (publish with { Folder = source.Folder, Patience = TimeSpan.FromMinutes(20) }).OutputAsync();
-        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published) Suite.Precompiled.CopyInto(kept + ".part", published);
-        Directory.Move(kept + ".part", kept);
+        var part = $"{kept}.{Guid.NewGuid():n}.part";
+        try
+        {
+            var publish = new Command(
+                "dotnet", ["publish", "src/Dcron.Node", "--configuration", "Release", "--output", part, "--verbosity", "quiet", "-m:1", .. CheapBuild]);
+            await (publish with { Folder = source.Folder, Patience = TimeSpan.FromMinutes(20) }).OutputAsync();
+            if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published) Suite.Precompiled.CopyInto(part, published);
+            Directory.Move(part, kept);
+        }
+        catch (IOException) when (Directory.Exists(kept))
+        {
+            // The tests of another clone have finished the same build first.
+        }
+        finally
+        {
+            if (Directory.Exists(part)) Directory.Delete(part, recursive: true);
+        }
+
         return kept;
     }
 }

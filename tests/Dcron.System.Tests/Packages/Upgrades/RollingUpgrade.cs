@@ -1,7 +1,9 @@
 namespace Dcron.SystemTests.Packages.Upgrades;
 
+[Trait("tier", "release")]
 public sealed class RollingUpgradeOnEtcdSpec() : RollingUpgrade(Store.Etcd, withExecutor: true);
 
+[Trait("tier", "release")]
 public sealed class RollingUpgradeOnPostgreSqlSpec() : RollingUpgrade(Store.PostgreSql, withExecutor: false);
 
 /// <summary>A running cluster of the first release, with jobs due every second. One story, since each start of a node costs seconds.</summary>

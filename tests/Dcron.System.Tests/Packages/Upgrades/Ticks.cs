@@ -10,11 +10,16 @@ internal sealed class Ticks : IDisposable
 
     public static readonly string[] Jobs = ["anywhere", "in-turn", "follower"];
 
+    /// <summary>The lines of <see cref="WriteCrontab"/>.</summary>
+    public const string PlainLine = "plain", OnceLine = "once";
+
     private readonly Scratch scratch = new();
 
     public static long Now => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
 
     private string Path => scratch.PathOf("ticks");
+
+    public static IEnumerable<long> Seconds(long from, long through) => Enumerable.Range(0, (int)Math.Max(0, through - from + 1)).Select(i => from + i);
 
     /// <summary>Puts <see cref="Jobs"/>, which all run each second.</summary>
     public async Task PutJobsAsync(Machine on)
@@ -32,6 +37,20 @@ internal sealed class Ticks : IDisposable
         document["misfire"] = new JsonObject { ["policy"] = "all" };
         document["work"] = new JsonObject { ["kind"] = "shell", ["command"] = $"echo \"$DCRON_JOB $DCRON_DUE_TIME $DCRON_NODE\" >> {Path}" };
         return on.SendAsync(HttpMethod.Put, $"/api/jobs/{job}", document.ToJsonString());
+    }
+
+    /// <summary>Writes a user crontab whose two lines run each second, and returns its path.</summary>
+    public string WriteCrontab()
+    {
+        var crontab = scratch.PathOf("crontab");
+        File.WriteAllText(crontab, $"""
+            # dcron: name={PlainLine}
+            @every 1s echo "{PlainLine} $DCRON_DUE_TIME $DCRON_NODE" >> {Path}
+            # dcron: once name={OnceLine}
+            @every 1s echo "{OnceLine} $DCRON_DUE_TIME $DCRON_NODE" >> {Path}
+
+            """);
+        return crontab;
     }
 
     /// <summary>The due times for which it ran, in Unix seconds and in order.</summary>
@@ -78,12 +97,16 @@ internal sealed class Ticks : IDisposable
     }
 
     /// <summary>Waits until it has run for every second of that time, and for none twice.</summary>
-    public async Task AssertWholeAsync(string job, long from, long through)
+    /// <param name="on">Null: on any node.</param>
+    /// <param name="optional">Due times that the job may skip.</param>
+    public async Task AssertWholeAsync(string job, long from, long through, Machine? on = null, IEnumerable<long>? optional = null)
     {
-        var all = Enumerable.Range(0, (int)(through - from + 1)).Select(i => from + i).ToList();
+        var all = Seconds(from, through).Except(optional ?? []).ToList();
         Assert.NotEmpty(all);
-        await Until.SeenAsync($"the due times that {job} has lost", () => Task.FromResult(string.Join(' ', all.Except(Of(job)))), lost => lost.Length == 0);
-        Assert.Distinct(Of(job));
+        await Until.SeenAsync(
+            $"the due times that {job} has lost on {on?.Name ?? "all nodes"}", () => Task.FromResult(string.Join(' ', all.Except(Of(job, on)))),
+            lost => lost.Length == 0);
+        Assert.Distinct(Of(job, on));
     }
 
     public void Dispose() => scratch.Dispose();

@@ -1,120 +1,134 @@
 using System.Text.Json.Nodes;
+using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>A cluster as <c>init</c> and <c>join</c> of release 0.2.0 set it up: TLS, tokens, its own etcd and a linked executor.</summary>
-public sealed class TlsUpgradeSpec : IAsyncDisposable
-{
-    // Little is armed ahead, so that each scheduler has to plan. Snapshots and packs are frequent, so that each release reads the other's.
-    private static readonly string[] Settings =
-        ["dcron.scheduler.arm-ahead=3s", "dcron.scheduler.snapshot-after-events=100", "dcron.history.pack-above=0"];
+/// <summary>The only rolling upgrade in CI: two scheduler nodes on an external etcd and a linked executor, with nine node starts in total.</summary>
+public sealed class TlsUpgradeSpec() : TlsUpgrade(managedEtcd: false);
 
-    private readonly Ticks ticks = new();
-    private readonly Machine a = new("a", store: null), b = new("b", store: null), c = new("c", store: null), worker = new("worker", store: null);
-    private readonly List<string> executions = [];
+[Trait("tier", "release")]
+public sealed class TlsUpgradeOnManagedEtcdSpec() : TlsUpgrade(managedEtcd: true);
+
+/// <summary>The rolling upgrade from the newest release and the rollback. Each node adopts its commands and watches a crontab, and none is drained.</summary>
+public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
+{
+    private const int MisfireSeconds = 60;
+
+    private readonly Scratch gates = new();
+
+    // A crontab line skips due times that are a minute late. This stays empty unless a busy machine needs that long to restart a node.
+    private readonly List<long> misfires = [];
+    private Store? etcd;
+    private TlsCluster cluster = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        etcd = managedEtcd ? null : await Store.StartAsync(Store.Etcd);
+        cluster = new TlsCluster(etcd);
+    }
 
     [Fact]
-    public async Task Upgrades_and_rolls_back_node_by_node_and_no_second_is_lost_or_doubled()
+    public async Task Upgrades_and_rolls_back_node_by_node_and_no_command_or_due_time_is_lost_or_doubled()
     {
-        var (old, today) = (await OldRelease.Second.FolderAsync(), await Machine.TodayAsync());
-        await FormClusterAsync(old);
+        var (old, today) = (await OldRelease.Third.FolderAsync(), await Machine.TodayAsync());
+        var (ticks, first, second, last) = (cluster.Ticks, cluster.Schedulers[0], cluster.Schedulers[1], cluster.Schedulers[^1]);
+        await cluster.FormAsync(old, $"dcron.crontabs.file={ticks.WriteCrontab()}", "dcron.executor.return-grace=10m");
+        await Until.TrueAsync("all crontab lines to run", () =>
+            ticks.Of(Ticks.OnceLine).Count > 0 && cluster.Nodes.All(node => ticks.Of(Ticks.PlainLine, node).Count > 0));
+        var (throughout, acrossUpgrade) = (await StartCommandsAsync("throughout"), await StartCommandsAsync("upgrade"));
         var from = Ticks.Now + 1;
 
-        // The scheduler node that has been up longest is the active one, so each release schedules for API nodes and executors of the other.
-        await ReplaceAsync(worker, today);
-        await ReplaceAsync(c, today, "dcron.cluster.keep-way-back=on");
-        await WorksAsync(scheduler: a, a, c);
-        await c.DoctorSaysAsync("0.2.0 on a, b", "Storage format 2", "format 3 is held back by a, b, c");
+        // In this order, each release schedules for API nodes and executors of the other.
+        await ReplaceAsync(today, cluster.Worker, last);
+        await cluster.AssertWorksAsync(scheduler: first, first, last);
+        await last.DoctorSaysAsync($"{OldRelease.Third.Version} on a", "Storage format 3");
 
-        await ReplaceAsync(b, today);
-        await ReplaceAsync(a, today);
-        await WorksAsync(scheduler: c, a);
-        await a.DoctorSaysAsync(Machine.AllUpgraded, "rollback to 0.2.0 is possible; format 3 is held back by c");
+        await ReplaceAsync(today, [.. cluster.Schedulers.SkipLast(1).Reverse()]);
+        await cluster.AssertWorksAsync(scheduler: last, first);
+        await first.DoctorSaysAsync(Machine.AllUpgraded, "Storage format 3");
+        await FinishCommandsAsync(acrossUpgrade, shimOf: old);
+        var acrossRollback = await StartCommandsAsync("rollback");
 
-        await ReplaceAsync(worker, old);
-        await ReplaceAsync(a, old);
-        await WorksAsync(scheduler: c, a, b);
-        await ReplaceAsync(b, old);
-        await ReplaceAsync(c, old);
-        await WorksAsync(scheduler: a, c);
+        await ReplaceAsync(old, cluster.Worker, first);
+        await cluster.AssertWorksAsync(scheduler: last, first, second);
+        await ReplaceAsync(old, cluster.Schedulers[1..]);
+        await cluster.AssertWorksAsync(scheduler: first, last);
+        await Task.WhenAll(FinishCommandsAsync(throughout, shimOf: old), FinishCommandsAsync(acrossRollback, shimOf: today));
 
-        var through = Ticks.Now + 4;
-        foreach (var job in Ticks.Jobs) await ticks.AssertWholeAsync(job, from, through);
-        await Until.SeenAsync(
-            "the audit to have every run", () => a.Api.GetAsync("/api/audit?action=job.run&outcome=Done"),
-            audit => audit["items"]!.AsArray().Count == executions.Count);
+        var through = Ticks.Now;
+        await cluster.AssertNothingLostAsync(from, through);
+        await ticks.AssertWholeAsync(Ticks.OnceLine, from, through, optional: misfires);
+        foreach (var node in cluster.Nodes) await ticks.AssertWholeAsync(Ticks.PlainLine, from, through, node, misfires);
+        await AssertLinesKeptTheirJobsAsync(from, through);
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var machine in (Machine[])[worker, a, b, c]) await machine.DisposeAsync();
-        ticks.Dispose();
+        await cluster.DisposeAsync();
+        if (etcd is not null) await etcd.DisposeAsync();
+        gates.Dispose();
+        GC.SuppressFinalize(this);
     }
 
-    private async Task FormClusterAsync(string release)
+    private async Task ReplaceAsync(string release, params Machine[] machines)
     {
-        var token = TokenIn(await a.SetUpAsync(release, ["init", "--store", "etcd"], Settings));
-        a.Authenticate(token);
-        await a.StartAsync(release);
-        await ticks.PutJobsAsync(a);
-        await Task.WhenAll(JoinAsync(b, "scheduler,executor,api"), JoinAsync(c, "scheduler,executor,api"), JoinAsync(worker, "executor"));
-        await IsWholeAsync();
-
-        async Task JoinAsync(Machine machine, string roles)
+        foreach (var machine in machines)
         {
-            var invitation = JsonNode.Parse(await a.SendAsync(HttpMethod.Post, "/api/invitations", $$"""{"roles": "{{roles}}"}"""))!;
-            await machine.SetUpAsync(release, ["join", $"{invitation["address"]}", $"{invitation["token"]}"], Settings);
-            machine.Authenticate(token);
+            var stopped = Ticks.Now;
+            await machine.StopAsync("USR2");
             await machine.StartAsync(release);
-            await ticks.RunsAsync(null, machine);
+            await cluster.Ticks.RunsAsync("in-turn", machine);
+            await cluster.UntilHealthyAsync();
+            misfires.AddRange(Ticks.Seconds(stopped, Ticks.Now - MisfireSeconds));
         }
-
-        static string TokenIn(string said) => said.Split().Single(word => word.StartsWith("dcron_", StringComparison.Ordinal));
     }
 
-    private async Task ReplaceAsync(Machine machine, string release, params string[] settings)
+    /// <summary>Starts a command on every node. It waits for its gate, and then prints the program of its parent, which is the shim.</summary>
+    private async Task<Commands> StartCommandsAsync(string name)
     {
-        await ticks.StopAsync(machine, a, b, c);
-        await machine.StartAsync(release, settings);
-        await ticks.ResumeAsync(machine, a);
-        await IsWholeAsync();
+        var gate = gates.PathOf(name);
+        var command = $"echo begun; echo $DCRON_NODE >>{gate}.started; until [ -e {gate} ]; do sleep 0.5; done; readlink /proc/$PPID/exe";
+        var id = await cluster.RunAsync(cluster.Schedulers[0], $$$"""
+            {"schedule": "@manually", "overlap": "skip", "target": {"nodes": "all"}, "work": {"kind": "shell", "command": "{{{command}}}"}}
+            """);
+        await Until.TrueAsync($"{id} to run on all nodes", () => File.ReadAllLines($"{gate}.started").Length >= cluster.Nodes.Length);
+        return new Commands(id, gate);
     }
 
-    // The next node may stop only when the store has all its voters again.
-    private async Task IsWholeAsync()
+    private async Task FinishCommandsAsync(Commands commands, string shimOf)
     {
-        await Until.SeenAsync(
-            "four nodes to be up", () => a.Api.GetAsync("/api/nodes"), nodes => nodes["items"]!.AsArray().Count(n => (string?)n!["status"] == "up") == 4);
-        await Until.SeenAsync(
-            "the store to have three voters", () => a.Api.SendAsync(HttpMethod.Get, "/health/ready"),
-            // Node a runs either release, and 0.2.0 has the second wording.
-            ready => ready.Contains("can tolerate 1 failure", StringComparison.Ordinal) || ready.Contains("survives the loss of 1", StringComparison.Ordinal));
+        var shim = await new Command("realpath", Path.Combine(shimOf, "dcrond")).OutputAsync();
+        await File.WriteAllTextAsync(commands.Gate, "");
+        var ended = await Until.SeenAsync(
+            $"{commands.Id} to be recorded", () => cluster.Schedulers[0].Api.GetAsync($"/api/executions/{commands.Id}"),
+            run => run["outcome"] is not null && Attempts(run).All(attempt => $"{attempt["outcome"]}" != "Succeeded" || $"{attempt["output"]}".Length > 0));
+
+        var nodes = cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
+        Assert.Equal(
+            nodes.Select(node => $"{node} Succeeded begun\n{shim}"),
+            Attempts(ended).Select(attempt => $"{attempt["node"]} {attempt["outcome"]} {attempt["output"]}").Order(StringComparer.Ordinal));
+        Assert.Equal(nodes, (await File.ReadAllLinesAsync($"{commands.Gate}.started")).Order(StringComparer.Ordinal));
+
+        static IEnumerable<JsonNode> Attempts(JsonNode run) => run["attempts"]!.AsArray().OfType<JsonNode>();
     }
 
-    /// <summary>Through each of these nodes: an edit, a failing run on the linked executor, and what was stored at every earlier step.</summary>
-    private async Task WorksAsync(Machine scheduler, params Machine[] asked)
+    // A line that a release names differently would still run, but its history would be split between two jobs.
+    private async Task AssertLinesKeptTheirJobsAsync(long from, long through)
     {
-        foreach (var machine in asked)
+        var api = cluster.Schedulers[0].Api;
+        var lines = (await api.GetAsync("/api/jobs"))["items"]!.AsArray().Where(job => job!["crontab"] is not null).Select(job => $"{job!["name"]}").ToList();
+        Assert.Equal(cluster.Nodes.Length + 1, lines.Count);
+        foreach (var job in lines)
         {
             await Until.SeenAsync(
-                $"{machine.Name} to see {scheduler.Name} schedule", () => machine.Api.GetAsync("/api/cluster"),
-                cluster => (string?)cluster["scheduler"]!["node"] == scheduler.Name);
-            var job = $"step-{executions.Count}";
-            await machine.SendAsync(HttpMethod.Put, $"/api/jobs/{job}", """
-                {"schedule": "@manually", "target": {"tags": {"name": "worker"}}, "work": {"kind": "shell", "command": "echo $DCRON_NODE; exit 3"}}
-                """);
-            executions.Add($"{JsonNode.Parse(await machine.Api.SendAsync(HttpMethod.Post, $"/api/jobs/{job}/run"))!["executionId"]}");
-
-            foreach (var id in executions)
-            {
-                var ended = await Until.SeenAsync(
-                    $"{id} to be recorded", () => machine.Api.GetAsync($"/api/executions/{id}"),
-                    run => run["outcome"] is not null && $"{run["attempts"]![0]!["output"]}".Length > 0);
-                Assert.Equal(("Failed", "worker\n"), ((string?)ended["outcome"], (string?)ended["attempts"]![0]!["output"]));
-            }
-
-            foreach (var path in (string[])["jobs", "nodes/worker", "timeline", "alerts/status", "tokens", "certificates", "jobs/anywhere/why"])
-                await machine.SendAsync(HttpMethod.Get, $"/api/{path}");
+                $"the due times that the history of {job} lacks",
+                async () => string.Join(' ', Ticks.Seconds(from, through).Except(misfires).Except(await SucceededAsync(job))), lacking => lacking.Length == 0);
         }
+
+        async Task<IEnumerable<long>> SucceededAsync(string job) =>
+            (await api.GetAsync($"/api/executions?job={job}&outcome=Succeeded&limit=1000"))["items"]!.AsArray()
+            .Select(run => ((DateTimeOffset)run!["due"]!).ToUnixTimeSeconds());
     }
+
+    private sealed record Commands(string Id, string Gate);
 }
