@@ -9,7 +9,9 @@ internal static class EtcdFaults
     public static EtcdFault Of(RpcException e) => IsTls(e) ? EtcdFault.Tls : EtcdAnswers.Of(e).Fault;
 
     /// <summary>Whether an exception that is no <see cref="RpcException"/> says that the connection or the call under it has ended.</summary>
-    public static bool IsBreak(Exception e) => e is IOException or HttpRequestException or InvalidOperationException;
+    public static bool IsBreak(Exception e) => e is IOException or HttpRequestException or InvalidOperationException
+        // .NET's HTTP/2 client throws this if the connection breaks just as it starts to write.
+        or NullReferenceException { Source: "System.Net.Http" };
 
     /// <summary>Whether another attempt, at the next endpoint, may succeed.</summary>
     public static bool IsPassing(RpcException e) => !IsTls(e) && EtcdAnswers.Of(e).Subject == Subject.Member;
