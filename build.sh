@@ -11,7 +11,7 @@ usage: ./build.sh VERB [arguments]
   run [arguments]    build dcrond and dcron, and start one node on 127.0.0.1:8080 with its data in ./data; the arguments go to dcrond
   test [what]        run the quick tests, which need only the SDK. Or:
                        all       analyzers and every test on the published build, with servers, browser, packages, chaos and a short benchmark
-                       release   the rolling upgrades from older releases; run it before a release
+                       release   the upgrades from older releases; run it before a release
                        vm        install the deb in a Debian guest, and test limits, restarts, an upgrade, a reboot and a power cut
                        platforms run a node of the arm64 build under qemu-user, and one of the musl build
                        cron      run the same crontabs under Debian's cron and under Dcron, and test the package dcron-cron

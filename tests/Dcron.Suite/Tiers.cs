@@ -9,8 +9,6 @@ internal sealed class Tiers(Report report)
     // Fixed, so that CI fails because of the change at hand. "./build.sh chaos" draws a new seed.
     private const string ChaosSeed = "226699";
 
-    private const string Packages = "Dcron.SystemTests.Packages.*";
-
     private static readonly string[] NoSystemTests = ["-trait-", "tier=system"], NoReleaseTests = ["-trait-", "tier=release"];
 
     // Every step of CI has the same options, so each project is compiled once.
@@ -65,36 +63,26 @@ internal sealed class Tiers(Report report)
     public async Task AllAsync()
     {
         Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
-        if (!await report.StageAsync("Build with analyzers, and publish", PublishAsync, () => InstallAsync())) return;
+        var installing = InstallAsync();
+        var isPublished = await report.StageAsync("Build with analyzers", () => PrepareAsync(new Step("build", "dotnet", ["build", "Dcron.sln", .. AsShipped])))
+            && await report.StageAsync("Publish", () => PublishAsync("src/Dcron.Node", "dcrond"), () => PublishAsync("src/Dcron.Cli", "dcron"));
+        await installing;
+        if (!isPublished) return;
 
         Environment.SetEnvironmentVariable("DCRON_PUBLISHED", Path.GetFullPath("artifacts"));
         Environment.SetEnvironmentVariable("DCRON_PACKED", Path.GetFullPath("artifacts/packed"));
         foreach (var project in TestProject.All) Precompiled.CopyInto(project.Folder);
 
-        // Nothing in this stage depends on the speed of the machine.
-        await report.StageAsync("Chaos, packing and unit tests", ChaosAndPackAsync, () => InTurnAsync(QuickProjects));
-        await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
-        await report.StageAsync(
-            "Packages, plugin, connectors and benchmark",
-            () => InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]),
-            async () =>
-            {
-                await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
-                report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
-            });
+        await report.StageAsync("Chaos, packing, benchmark and the tests of each project", ChaosAndPackAsync, () => InTurnAsync(QuickProjects), async () =>
+        {
+            await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
+            report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
+        });
+        await report.StageAsync("System and package tests", () => InTurnAsync([TestProject.System], NoReleaseTests));
     }
 
-    private async Task PublishAsync()
-    {
-        Step[] steps =
-        [
-            new("build", "dotnet", ["build", "Dcron.sln", .. AsShipped]),
-            new("publish-dcrond", "dotnet", ["publish", "src/Dcron.Node", "--no-restore", .. AsShipped, "--output", "artifacts/dcrond"]),
-            new("publish-dcron", "dotnet", ["publish", "src/Dcron.Cli", "--no-restore", .. AsShipped, "--output", "artifacts/dcron"]),
-        ];
-        foreach (var step in steps)
-            if (!await PrepareAsync(step)) return;
-    }
+    private Task<bool> PublishAsync(string project, string program) =>
+        PrepareAsync(new Step($"publish-{program}", "dotnet", ["publish", project, "--no-build", .. AsShipped, "--output", $"artifacts/{program}"]));
 
     private async Task ChaosAndPackAsync()
     {

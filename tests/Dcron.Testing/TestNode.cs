@@ -138,8 +138,10 @@ public sealed class TestNode : IAsyncDisposable
     {
         Dictionary<string, string?> variables = new()
         {
-            // Jobs have the variables of their node, and this one is about the tests.
+            // Jobs have the variables of their node, and these are about the tests.
             ["DCRON_PUBLISHED"] = null,
+            ["DCRON_PACKED"] = null,
+            ["DCRON_TEST_CACHE"] = null,
             [TestShims.Variable] = Shims.Value,
             // What goes wrong in the web UI, the browser's console then tells in full.
             ["ASPNETCORE_DETAILEDERRORS"] = "true",

@@ -1,12 +1,10 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
-using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Audit;
 
 /// <summary>What a real node writes down, and what it never does.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<AuditedNode>
 {
     private TestNode Process => node.One.Process;

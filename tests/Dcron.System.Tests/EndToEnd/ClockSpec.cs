@@ -3,7 +3,6 @@ using System.Globalization;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>A real node whose clock is put forward and back by an hour: nothing is early, nothing runs twice, and each due time has one explanation.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class ClockSpec
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

@@ -7,7 +7,6 @@ using Dcron.Testing.Processes;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>A node that is process 1, as the program of a container is: here of a process namespace.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class ContainerSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-first-").FullName;

@@ -6,7 +6,6 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <c>dcron crontab import --system</c> of the files that Debian's own packages ship, into a real node. It has no executor: the lines are
 /// real, and must not run on the machine of whoever tests.
 /// </summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class DebianCrontabsSpec : IAsyncLifetime
 {
     private OneNode node = null!;
@@ -22,8 +21,16 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
         if (node is not null) await node.DisposeAsync();
     }
 
+    // One node for all steps. The first two leave it empty.
     [Fact]
-    public async Task Every_line_becomes_the_right_job_and_a_second_import_changes_nothing()
+    public async Task Imports_what_is_valid_and_reports_the_rest()
+    {
+        await An_anacrontab_is_reported_line_by_line_and_imports_nothing();
+        await Bad_lines_are_listed_by_number_and_only_keep_going_imports_the_others();
+        await Every_line_becomes_the_right_job_and_a_second_import_changes_nothing();
+    }
+
+    private async Task Every_line_becomes_the_right_job_and_a_second_import_changes_nothing()
     {
         var files = DebianCrontabs.SystemFiles();
         foreach (var file in files) await EveryLineIsImportedOrReportedAsync(file);
@@ -40,8 +47,7 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
         Assert.Equal((0, $"0 created, 0 updated, {count} unchanged\n", ""), (back.ExitCode, back.Out, back.Error));
     }
 
-    [Fact]
-    public async Task An_anacrontab_is_reported_line_by_line_and_imports_nothing()
+    private async Task An_anacrontab_is_reported_line_by_line_and_imports_nothing()
     {
         var numbers = File.ReadAllLines(DebianCrontabs.Anacrontab).Select((text, i) => (text, Number: i + 1)).Where(l => l.text.Contains("run-parts", StringComparison.Ordinal)).Select(l => l.Number);
 
@@ -53,8 +59,7 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
         Assert.Empty((await node.DcronAsync("job", "list", "-o", "json")).Json.EnumerateArray());
     }
 
-    [Fact]
-    public async Task Bad_lines_are_listed_by_number_and_only_keep_going_imports_the_others()
+    private async Task Bad_lines_are_listed_by_number_and_only_keep_going_imports_the_others()
     {
         const string crontab = "# bad and good\nSHELL=/bin/sh\n61 * * * * root minute\n5 * * * * root good\n* * * root too few\n@fortnightly root never\n0 0 30 2 * root no such day\n@daily www-data good too\n";
 
@@ -66,7 +71,10 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
         var kept = await node.DcronWithInputAsync(crontab, "crontab", "import", "--system", "-", "--keep-going");
         Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (kept.ExitCode, kept.Out));
         Assert.Equal(4, kept.ErrorLines.Count(l => l.Contains("not imported: line ", StringComparison.Ordinal)));
-        Assert.Equal(["good", "good too"], (await node.DcronAsync("job", "list", "-o", "json")).Json.EnumerateArray().Select(Command).Order());
+        var jobs = (await node.DcronAsync("job", "list", "-o", "json")).Json.EnumerateArray().ToList();
+        Assert.Equal(["good", "good too"], jobs.Select(Command).Order());
+        await node.DcronAsync(["job", "delete", .. jobs.Select(job => Text(job, "name")), "--yes"]);
+        await node.UntilAsync("the node is empty", async () => (await node.DcronAsync("job", "list", "-o", "json")).Json.GetArrayLength() == 0);
     }
 
     private async Task EveryLineIsImportedOrReportedAsync(string file)

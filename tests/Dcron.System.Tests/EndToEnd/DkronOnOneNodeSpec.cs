@@ -6,7 +6,6 @@ using Dcron.Core.Primitives;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>What a Dkron client does on its first day, against a real <c>dcrond</c>.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>Dkron's webhooks, sent by a real node to a receiver on loopback.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class DkronWebhookSpec
 {
     [Fact]

@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>What <c>./build.sh run</c> starts on a fresh checkout.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class FirstRunSpec
 {
     private static readonly TimeSpan Shown = TimeSpan.FromSeconds(15);

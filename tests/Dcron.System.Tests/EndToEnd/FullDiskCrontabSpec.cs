@@ -3,7 +3,6 @@ using Dcron.Testing.Processes;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>A node whose data directory is a small file system in a private mount namespace. One of its lines is the cleanup.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class FullDiskCrontabSpec : IAsyncDisposable
 {
     private const string Machine = "mkdir data && mount -t tmpfs -o size=32m full data && { cat /dev/zero >data/filler; exec \"$@\"; }";

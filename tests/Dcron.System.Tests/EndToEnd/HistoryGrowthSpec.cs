@@ -2,7 +2,6 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-[Collection(EndToEndCollection.Name)]
 public sealed class HistoryGrowthSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-growth-").FullName;

@@ -2,7 +2,6 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-[Collection(EndToEndCollection.Name)]
 public sealed class HungJobsSpec
 {
     [Fact]

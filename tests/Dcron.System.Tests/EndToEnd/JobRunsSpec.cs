@@ -3,7 +3,6 @@ using System.Text.Json;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>What real work sees, and what becomes of it, on one real node.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class JobRunsSpec(OneNode node) : IClassFixture<OneNode>
 {
     private const string Never = "@manually";

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>A node that cannot start says why in one sentence, and ends with the code that <c>docs/operate/node-maintenance.md</c> promises.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class NodeStartSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-start-").FullName;

@@ -24,6 +24,9 @@ public sealed class OneNode : IAsyncLifetime
     /// <summary>Variables of the process beside those of this one.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
 
+    /// <summary>For specs of the program itself. Otherwise <c>dcron</c> runs inside the test's process, which is much cheaper.</summary>
+    internal bool StartsCliProcess { get; set; }
+
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("dcron-one-").FullName;
 
     public TestNode Process => process ?? throw new InvalidOperationException("The node has not been started.");
@@ -60,8 +63,13 @@ public sealed class OneNode : IAsyncLifetime
 
     public Task<ProgramRun> TryDcronAsync(params string[] arguments) => DcronWithInputAsync("", arguments);
 
-    public Task<ProgramRun> DcronWithInputAsync(string input, params string[] arguments) =>
-        ProgramRun.OfDcronAsync(Process.Http.BaseAddress!.ToString(), input, arguments);
+    public async Task<ProgramRun> DcronWithInputAsync(string input, params string[] arguments)
+    {
+        var endpoint = Process.Http.BaseAddress!.ToString();
+        if (StartsCliProcess) return await ProgramRun.OfDcronAsync(endpoint, input, arguments);
+        var run = await CliRun.OfAsync(arguments, input, endpoint, terminal => terminal with { Clock = new UtcClock() });
+        return new ProgramRun(run.ExitCode, run.Out, run.Error);
+    }
 
     /// <summary>Triggers the job by the command line, and waits for the end of the execution.</summary>
     public async Task<JsonElement> RunJobAsync(string job)
@@ -91,5 +99,10 @@ public sealed class OneNode : IAsyncLifetime
     {
         if (process is not null) await process.DisposeAsync();
         await Folders.DeleteAsync(Directory);
+    }
+
+    private sealed class UtcClock : TimeProvider
+    {
+        public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
     }
 }

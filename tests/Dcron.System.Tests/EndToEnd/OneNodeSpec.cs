@@ -3,9 +3,12 @@ using System.Text.Json;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>What a person does at a shell on the first day, with the real <c>dcron</c> against a real <c>dcrond</c>.</summary>
-[Collection(EndToEndCollection.Name)]
-public sealed partial class OneNodeSpec(OneNode node) : IClassFixture<OneNode>
+public sealed partial class OneNodeSpec : IClassFixture<OneNode>
 {
+    private readonly OneNode node;
+
+    public OneNodeSpec(OneNode node) => (this.node = node).StartsCliProcess = true;
+
     private const string Never = "@manually";
 
     [Fact]

@@ -3,7 +3,6 @@ using System.Globalization;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>Overlap, runs with overrides and kills, on one real node with real processes.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class OverlapSpec(OneNode node) : IClassFixture<OneNode>
 {
     [Fact]

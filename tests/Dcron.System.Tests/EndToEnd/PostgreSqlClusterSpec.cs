@@ -86,7 +86,7 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
     private async Task Kill_9_of_the_active_scheduler_keeps_its_marks_and_loses_only_its_own_attempts()
     {
         var (active, standby, term) = await RolesAsync();
-        var failed = await MarkSpec.BreakAsync(standby);
+        var failed = await RestartSteps.FailUpstreamAsync(standby);
         await standby.UntilAnswersAsync("/api/alerts/status", "extract failed");
         // Otherwise the dependent job could be lost with the node.
         await PostAsync(standby, "/api/jobs/load/pause");

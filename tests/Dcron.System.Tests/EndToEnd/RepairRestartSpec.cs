@@ -3,7 +3,6 @@ using Dcron.SystemTests.Night;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>Queued reruns are in the memory of one node.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class RepairRestartSpec
 {
     [Theory]

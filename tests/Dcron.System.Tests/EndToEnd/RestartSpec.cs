@@ -6,11 +6,14 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class RestartSpec
 {
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Jobs_history_and_policies_outlive_the_process(bool killed)
+    [InlineData(false, "adopt")]
+    [InlineData(true, "kill")]
+    public async Task Jobs_history_and_policies_outlive_the_process(bool killed, string orphans)
     {
-        await using var node = await OneNode.StartAsync();
+        using var hook = new WebhookReceiver();
+        await using var node = await OneNode.StartAsync(
+            $"dcron.executor.orphans={orphans}", $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0");
+        var checks = await Task.WhenAll(RestartSteps.ExitCodeListsAsync(node), RestartSteps.PauseAfterFailuresAsync(node, hook), RestartSteps.MarkAsync(node));
         var runs = new RunFile(Path.Combine(node.Directory, "runs"));
         await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
         await node.Process.PutJobAsync("careful", new
@@ -43,6 +46,7 @@ public sealed class RestartSpec
         var unrun = await runs.UnrunAsync(node.Process, () => node.Process.Log);
         Assert.InRange(unrun.Count, 0, killed ? 1 : 0);
         Assert.All(unrun, e => Assert.Equal(("Lost", OneNode.Name), (e.GetProperty("outcome").GetString(), e.GetProperty("node").GetString())));
+        await Task.WhenAll(checks.Select(check => check()));
     }
 
     [Fact]

@@ -3,7 +3,6 @@ using Dcron.SystemTests.Ui;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>A scheduler process and a linked executor with one slot, which a hung job holds. The settings only shorten what is waited for.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class StallSpec : IAsyncDisposable
 {
     private const string Finding = "Node x is stalled (slots-full): 1 attempt overdue and waiting for a free slot, 1 of 1 in use. Jobs: hung";

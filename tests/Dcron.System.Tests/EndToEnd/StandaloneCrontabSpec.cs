@@ -3,7 +3,6 @@ using Dcron.Testing.Processes;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary><c>dcrond --crontab</c> as a restricted container runs it: as process 1, with a uid that has no account, in a read-only directory.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class StandaloneCrontabSpec : IAsyncDisposable
 {
     // The bind mount lets that uid read the program, wherever the checkout is. An unpublished build would look for UI files in root's home.

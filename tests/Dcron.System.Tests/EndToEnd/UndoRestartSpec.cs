@@ -1,10 +1,9 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-[Collection(EndToEndCollection.Name)]
 public sealed class UndoRestartSpec
 {
     [Fact]
-    public async Task Changes_and_their_undos_outlive_the_process_in_the_same_storage_format()
+    public async Task Undo_survives_restarts_in_the_old_storage_format_and_a_mark_is_refused_there()
     {
         await using var node = await OneNode.StartAsync("dcron.cluster.keep-way-back=on");
         await node.Process.PutJobAsync("extract", new { schedule = "0 4 29 2 *", timezone = "Europe/Berlin", work = new { kind = "noop" } });
@@ -22,6 +21,10 @@ public sealed class UndoRestartSpec
         }
 
         Assert.Equal(before, (await node.DcronAsync("export")).Out);
+
+        var mark = await node.TryDcronAsync("execution", "mark-succeeded", await RestartSteps.FailUpstreamAsync(node.Process), "--reason", "loaded manually");
+        Assert.Equal(1, mark.ExitCode);
+        Assert.Contains("needs storage format 3. That format is held back by only.", mark.Error);
         Assert.DoesNotContain("Upgraded the store", node.Process.Log);
     }
 }

@@ -189,7 +189,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await using var page = await ui.OpenAsync("runs");
         await page.EnterAsync("Label", "team=homeless");
         await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["homeless"]);
-        await page.Named(AriaRole.Link, "Older runs").WaitForAsync(new LocatorWaitForOptions { Timeout = 120_000 });
+        await page.Named(AriaRole.Link, "Older runs").WaitForAsync();
         await page.AssertEveryLookAsync("run-grid-full");
 
         await page.Named(AriaRole.Link, "Older runs").ClickAsync();

@@ -6,7 +6,7 @@ using Dcron.SystemTests.EndToEnd;
 namespace Dcron.SystemTests.StoredData;
 
 /// <summary>Fills a store of each kind by the node of a release, kills that node in the middle of its work, and keeps what it left. Run by <c>make.sh</c>.</summary>
-[Collection(EndToEndCollection.Name)]
+[Collection(nameof(StoredDataMaker))]
 public sealed class StoredDataMaker(SharedPostgres postgres)
 {
     /// <summary>The kept data name the writer's ports, and a reader dials them: so they are outside the range that tests use.</summary>

@@ -5,7 +5,6 @@ using Dcron.SystemTests.EndToEnd;
 namespace Dcron.SystemTests.StoredData;
 
 /// <summary>What a released version stored, its node killed in the middle of its work, opens whole in this one, which goes on where that one was. See the README beside this.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class StoredDataSpec(SharedPostgres postgres)
 {
     public static TheoryData<string, string> Stores => [.. Directory.GetDirectories(Here()).SelectMany(f => KeptStore.Kinds.Select(kind => (Path.GetFileName(f), kind)))];

@@ -10,7 +10,7 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 namespace Dcron.SystemTests.StoredData;
 
 /// <summary>Keeps the files that <c>dcrond init</c> of a release and its running node leave in a data folder. Run by <c>make.sh</c>.</summary>
-[Collection(EndToEndCollection.Name)]
+[Collection(nameof(StoredDataMaker))]
 public sealed class StoredFolderMaker : IAsyncDisposable
 {
     public const string Zip = "initialized.zip", Revoked = "bronze";

@@ -13,7 +13,6 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 namespace Dcron.SystemTests.StoredData;
 
 /// <summary>The data folders that earlier releases initialized, and their backup files, work in this release.</summary>
-[Collection(EndToEndCollection.Name)]
 public sealed class StoredFolderSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-kept-").FullName;

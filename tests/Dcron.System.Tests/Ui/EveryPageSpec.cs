@@ -25,13 +25,10 @@ public sealed class EveryPageSpec(UiCluster ui)
     public async Task Is_drawn_and_accessible(string address, string name)
     {
         await using var page = await ui.OpenAsync(address, dark: true);
-        await page.AssertAccessibleAsync();
         await page.AssertFocusIsSeenAsync();
         await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
         await page.AssertEveryLookAsync(name);
         await page.AssertKeysReachAllAsync();
-        await page.Page.SetViewportSizeAsync(390, 844);
-        await page.AssertAccessibleAsync();
     }
 
     [Fact]

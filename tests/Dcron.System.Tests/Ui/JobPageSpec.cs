@@ -32,7 +32,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Named(AriaRole.Button, "Kill").ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("seen enough");
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
-        await Assertions.Expect(page.Page.GetByText("Cancelled").First).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
+        await Assertions.Expect(page.Page.GetByText("Cancelled").First).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.GetByText("seen enough").First).ToBeVisibleAsync();
     }
 
@@ -62,7 +62,7 @@ public sealed class JobPageSpec(UiCluster ui)
 
         await page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Why", Exact = true }).ClickAsync();
 
-        await Assertions.Expect(page.Page.GetByText("no node has the tag dc=mars").First).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
+        await Assertions.Expect(page.Page.GetByText("no node has the tag dc=mars").First).ToBeVisibleAsync();
     }
 
     [Fact]

@@ -27,10 +27,10 @@ public sealed class NodesPageSpec(UiCluster ui)
         await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Drain" }).ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("new disk");
         await page.Named(AriaRole.Button, "Drain node").ClickAsync();
-        await Assertions.Expect(row).ToContainTextAsync("new disk", new LocatorAssertionsToContainTextOptions { Timeout = 20_000 });
+        await Assertions.Expect(row).ToContainTextAsync("new disk");
 
         await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain" }).ClickAsync();
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain node" }).ClickAsync();
-        await Assertions.Expect(row).Not.ToContainTextAsync("new disk", new LocatorAssertionsToContainTextOptions { Timeout = 20_000 });
+        await Assertions.Expect(row).Not.ToContainTextAsync("new disk");
     }
 }

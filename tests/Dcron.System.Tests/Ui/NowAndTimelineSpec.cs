@@ -7,8 +7,6 @@ namespace Dcron.SystemTests.Ui;
 [Collection(UiCollection.Name)]
 public sealed class NowAndTimelineSpec(UiCluster ui)
 {
-    private static readonly LocatorAssertionsToBeVisibleOptions Soon = new() { Timeout = 60_000 };
-
     [Fact]
     public async Task Shows_a_run_and_a_failure_while_one_looks()
     {
@@ -25,10 +23,10 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         }
 
         var running = page.Named(AriaRole.Region, "Running");
-        await Assertions.Expect(running.GetByText("now-slow")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(running.GetByText("now-slow")).ToBeVisibleAsync();
         var badly = page.Named(AriaRole.Region, "Failed or skipped since yesterday");
-        await Assertions.Expect(badly.GetByText("exit code 7")).ToBeVisibleAsync(Soon);
-        await Assertions.Expect(badly.GetByText("'now-broken' failed, so 'now-behind' did not run")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(badly.GetByText("exit code 7")).ToBeVisibleAsync();
+        await Assertions.Expect(badly.GetByText("'now-broken' failed, so 'now-behind' did not run")).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.Locator(".grid h2").First).ToHaveTextAsync("Failed or skipped since yesterday");
         await page.ShootAsync("now-busy");
 
@@ -44,10 +42,10 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         pause.EnsureSuccessStatusCode();
         await using var page = await ui.OpenAsync("");
         var notice = page.Page.GetByText("All jobs with label pool=tape are paused: The tape is full");
-        await Assertions.Expect(notice).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(notice).ToBeVisibleAsync();
 
         await page.GoAsync("jobs/now-held");
-        await Assertions.Expect(notice).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(notice).ToBeVisibleAsync();
         await page.Named(AriaRole.Button, "Resume").ClickAsync();
 
         await Assertions.Expect(notice).ToBeHiddenAsync();
@@ -59,20 +57,20 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     {
         await ui.Cluster.Nodes[0].PutJobAsync("timeline-yearly", new { schedule = "7 14 31 12 *", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("timeline?day=2030-12-31");
-        await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();
 
         // 14:07 UTC is 15:07 in the browser's Berlin.
         await page.Named(AriaRole.Link, "15:00").ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
         var wide = await page.Named(AriaRole.Region, "Due").EvaluateAsync<bool>("list => list.getBoundingClientRect().width > innerWidth / 2");
         Assert.True(wide, "The list stands in the narrow column.");
         await page.ShootAsync("timeline-hour");
 
         await page.GoAsync("timeline?minute=2030-12-31T14:07Z");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
         await page.Page.GetByText("Full hour").ClickAsync();
         await page.Page.GetByText("Full day").ClickAsync();
-        await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();
     }
 
     [Fact]
@@ -80,7 +78,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("timeline?day=tomorrow");
 
-        await Assertions.Expect(page.Page.GetByText("'tomorrow' is not a valid date or time")).ToBeVisibleAsync(Soon);
-        await Assertions.Expect(page.Named(AriaRole.Region, "Runs per minute")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Page.GetByText("'tomorrow' is not a valid date or time")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Named(AriaRole.Region, "Runs per minute")).ToBeVisibleAsync();
     }
 }

@@ -31,7 +31,7 @@ public sealed class TakeoverSpec(UiCluster ui)
             await ui.Cluster.UntilAllUpAsync();
         }
 
-        await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeHiddenAsync(new LocatorAssertionsToBeHiddenOptions { Timeout = 60_000 });
+        await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeHiddenAsync();
         await onOld.UntilLiveAsync();
         await Assertions.Expect(onOld.Named(AriaRole.Heading, "Nodes")).ToBeVisibleAsync();
     }

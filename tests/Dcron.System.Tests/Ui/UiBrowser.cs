@@ -13,8 +13,7 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
 
     public static async Task<UiBrowser> StartAsync(params IEnumerable<string> arguments)
     {
-        // As long as a busy machine may take; whoever waits for something goes on as soon as it is there.
-        Assertions.SetDefaultExpectTimeout(30_000);
+        Assertions.SetDefaultExpectTimeout((float)Patience.TotalMilliseconds);
         var playwright = await Playwright.CreateAsync();
         var how = new BrowserTypeLaunchOptions { ExecutablePath = Chromium(), Args = [.. Arguments, .. arguments] };
         return new UiBrowser(playwright, await playwright.Chromium.LaunchAsync(how));
@@ -31,6 +30,7 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
             TimezoneId = "Europe/Berlin",
             ViewportSize = new ViewportSize { Width = width, Height = width < 600 ? 844 : 900 },
         });
+        context.SetDefaultTimeout((float)Patience.TotalMilliseconds);
         await context.AddInitScriptAsync(UiPage.RecordMouseEvents);
         await context.AddInitScriptAsync(UiPage.DisableTransitions);
         return new UiPage(context, await context.NewPageAsync(), log);

@@ -108,8 +108,8 @@ public sealed partial class DebSpec
         Assert.EndsWith("enabled", await machine.DoAsync("update-rc.d dcrond enable && systemctl is-enabled dcrond"));
     }
 
-    [Fact]
-    public async Task Takes_over_from_the_release_before_that_was_installed_by_hand()
+    [Fact, Trait("tier", "release")]
+    public async Task Takes_over_from_a_manual_installation_of_the_first_release()
     {
         Sandbox.SkipUnlessPossible();
         var dotnet = Path.GetFullPath("../../..", System.Runtime.InteropServices.RuntimeEnvironment.GetRuntimeDirectory());
