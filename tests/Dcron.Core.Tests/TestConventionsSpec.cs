@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using CsCheck;
+using Xunit.v3;
 
 namespace Dcron.Core.Tests;
 
@@ -10,6 +13,25 @@ public sealed class TestConventionsSpec
         where File.ReadLines(file).Contains("using CsCheck;")
         where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample(Async)?\(", RegexOptions.ExplicitCapture, Patience)
         select Path.GetFileName(file));
+
+    [Fact]
+    public void A_seeded_property_gets_the_same_varied_values_in_every_run()
+    {
+        Assert.SkipWhen(TestDepth.IsExploring, "exploring draws new seeds");
+
+        Assert.Equal(Draw(), Draw());
+        Assert.InRange(Draw().Distinct().Count(), 90, 100);
+
+        static int[] Draw()
+        {
+            var drawn = new ConcurrentBag<int>();
+            Gen.Int[0, 1_000_000].Seeded().Sample(drawn.Add, iter: 100);
+            return [.. drawn.Order()];
+        }
+    }
+
+    [Fact]
+    public void A_test_has_a_timeout() => Assert.Equal(!TestDepth.IsExploring, ((IXunitTest)TestContext.Current.Test!).Timeout > 0);
 
     [Fact]
     public void Every_source_project_has_a_test_project() => Assert.Empty(

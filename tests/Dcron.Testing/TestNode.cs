@@ -8,7 +8,11 @@ namespace Dcron.Testing;
 /// <summary>One real dcrond on loopback. Its log is kept beside its data, for whoever reads a failed test.</summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(60);
+    /// <summary>The default of test nodes: one that a busy machine starves is not downed. A crash is still noticed at once, by its closed port.</summary>
+    public const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m";
+
+    /// <summary>The product's default, for specs whose subject is failure detection.</summary>
+    public const string DetectsPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
 
     private readonly string[] command;
     private readonly IReadOnlyDictionary<string, string> environment;
@@ -52,7 +56,8 @@ public sealed class TestNode : IAsyncDisposable
     {
         string[] own =
         [
-            $"dcron.node.name={name}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={httpPort}", $"dcron.data-dir={dataDir}", "dcron.log.format=text",
+            $"dcron.node.name={name}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={httpPort}", $"dcron.data-dir={dataDir}",
+            "dcron.log.format=text", ToleratesPauses,
         ];
         string[] arguments = [.. configs.SelectMany(c => new[] { "--config", c }), .. own.Concat(settings).SelectMany(s => new[] { "--set", s })];
         return new TestNode(name, port, httpPort, arguments, environment);
@@ -128,7 +133,7 @@ public sealed class TestNode : IAsyncDisposable
         while (true)
         {
             var answer = await ask();
-            if (answer.StatusCode != HttpStatusCode.ServiceUnavailable || TimeProvider.System.GetElapsedTime(since) > AskAgain) return answer;
+            if (answer.StatusCode != HttpStatusCode.ServiceUnavailable || TimeProvider.System.GetElapsedTime(since) > Until.Patience) return answer;
             answer.Dispose();
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
         }

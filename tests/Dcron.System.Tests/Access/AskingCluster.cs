@@ -101,7 +101,7 @@ public sealed class AskingCluster : IAsyncLifetime
         var config = loading.Config(TestNode.Conf(file)).Set(settings).Set(
             $"dcron.node.name={name}", $"akka.remote.dot-netty.tcp.port={ports[port]}", $"dcron.http.port={ports[port + 1]}",
             $"dcron.data-dir={Path.Combine(files.Folder, name)}", "dcron.log.level=error", "dcron.auth.mode=required", "dcron.client.timeout=60s",
-            "akka.cluster.failure-detector.acceptable-heartbeat-pause=60s").Load();
+            TestNode.ToleratesPauses).Load();
         hosts.Add(await InProcessNode.StartAsync(config));
     }
 }

@@ -18,7 +18,7 @@ internal sealed class RunningPod
             // As in a cluster, the name by which it goes is not the address that Kubernetes tells.
             "akka.remote.dot-netty.tcp.public-hostname=localhost", "akka.remote.dot-netty.tcp.hostname=127.0.0.1", $"akka.remote.dot-netty.tcp.port={Remoting}",
             "dcron.http.host=127.0.0.1", $"dcron.http.port={ports[1]}", "dcron.probes.host=127.0.0.1", $"dcron.probes.port={ports[2]}",
-            "dcron.log.format=text", "akka.cluster.failure-detector.acceptable-heartbeat-pause=120s", "dcron.client.timeout=60s",
+            "dcron.log.format=text", TestNode.ToleratesPauses, "dcron.client.timeout=60s",
         ];
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPemFile(deployment.PathOf("certificates/ca.pem"));

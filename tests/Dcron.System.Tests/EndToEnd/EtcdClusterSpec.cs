@@ -36,7 +36,7 @@ public sealed class EtcdClusterSpec
     public async Task While_all_of_etcd_is_away_armed_work_runs_and_afterwards_scheduling_goes_on_by_itself()
     {
         await using var etcd = await EtcdServers.StartAsync(3);
-        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 3, "dcron.scheduler.arm-ahead = 15s");
+        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 3, "dcron.scheduler.arm-ahead=15s");
         var runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
         await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
         await UntilAsync(cluster, "three runs", () => runs.Read().Count >= 3);
@@ -56,8 +56,7 @@ public sealed class EtcdClusterSpec
     public async Task With_etcd_lease_conf_one_of_two_nodes_goes_on_alone_also_when_the_other_had_the_lowest_address()
     {
         await using var etcd = await EtcdServers.StartAsync(1);
-        const string detectsFailures = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 3s";
-        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 2, detectsFailures, "etcd-lease.conf");
+        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 2, TestNode.DetectsPauses, "etcd-lease.conf");
         var runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
         var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
         await first.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));

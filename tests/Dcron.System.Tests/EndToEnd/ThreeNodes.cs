@@ -11,9 +11,6 @@ public sealed class ThreeNodes : IAsyncDisposable
     /// <summary>Longer than <see cref="ArmsBriefly"/>: a run that is due this long after a fault was planned after it.</summary>
     public static readonly TimeSpan BeyondArmed = TimeSpan.FromSeconds(5);
 
-    // A node that a busy machine starves is not downed. A crash is still noticed at once, by its closed port. A spec's own settings override this.
-    private const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 2m";
-
     // A new scheduler may take long to find the nodes of a busy machine.
     private const string NoHaste = "dcron.scheduler.no-node-grace=1m";
 
@@ -40,17 +37,20 @@ public sealed class ThreeNodes : IAsyncDisposable
         StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, beforeNext);
 
     /// <summary>The same on etcd, with as many nodes as wanted; the first has the lowest address.</summary>
+    /// <param name="settings">As for <c>--set</c>.</param>
     /// <param name="more">A further file of settings that comes with dcrond.</param>
     public static Task<ThreeNodes> StartOnEtcdAsync(EtcdServers etcd, int count, string settings, string more = "etcd.conf") => StartAsync(
         "etcd.conf",
-        $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}\n{settings}",
+        $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}",
         withSeeds: more != "etcd.conf",
         [.. Enumerable.Range(0, count)],
-        _ => Task.CompletedTask);
+        _ => Task.CompletedTask,
+        settings);
 
     private static string OnPostgres(string connectionString) => $"dcron.postgresql.connection-string = {JsonSerializer.Serialize(connectionString)}";
 
-    private static async Task<ThreeNodes> StartAsync(string store, string settings, bool withSeeds, int[] order, Func<TestNode, Task> beforeNext)
+    private static async Task<ThreeNodes> StartAsync(
+        string store, string settings, bool withSeeds, int[] order, Func<TestNode, Task> beforeNext, params string[] overrides)
     {
         var count = order.Length;
         var cluster = new ThreeNodes(System.IO.Directory.CreateTempSubdirectory("dcron-three-").FullName, count);
@@ -60,12 +60,12 @@ public sealed class ThreeNodes : IAsyncDisposable
             Array.Sort(ports);
             string[] more = withSeeds ? [NoHaste, $"akka.cluster.seed-nodes=[{string.Join(",", ports[..count].Select(p => $"\"akka.tcp://dcron@127.0.0.1:{p}\""))}]"] : [NoHaste];
             var file = Path.Combine(cluster.Directory, "store.conf");
-            await File.WriteAllTextAsync(file, $"{ToleratesPauses}\n{settings}");
+            await File.WriteAllTextAsync(file, settings);
             foreach (var i in order)
             {
                 var node = TestNode.Start(
-                    $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"), [.. more, $"dcron.node.tags.node=n{i + 1}"],
-                    TestNode.Conf(store), file);
+                    $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"),
+                    [.. more, .. overrides, $"dcron.node.tags.node=n{i + 1}"], TestNode.Conf(store), file);
                 cluster.nodes[i] = node;
                 await beforeNext(node);
             }

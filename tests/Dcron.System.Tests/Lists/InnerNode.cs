@@ -28,7 +28,8 @@ internal sealed class InnerNode : IAsyncDisposable
             $"akka.remote.dot-netty.tcp.port={ports[0]}",
             $"dcron.http.port={ports[1]}",
             $"dcron.data-dir={Path.Combine(files.Folder, "data")}",
-            "dcron.log.level=error").Set(Settings).Load();
+            "dcron.log.level=error",
+            TestNode.ToleratesPauses).Set(Settings).Load();
         host = await InProcessNode.StartAsync(config);
         await Until.TrueAsync("the node is ready", async () => (await Http.GetAsync("/health/ready")).IsSuccessStatusCode);
     }

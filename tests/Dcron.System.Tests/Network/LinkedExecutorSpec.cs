@@ -103,7 +103,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private TestNode Start(string name, string conf, params string[] settings)
     {
         var ports = FreePorts.Next(2);
-        nodes.Add(TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf(conf)));
+        nodes.Add(TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), [TestNode.DetectsPauses, .. settings], TestNode.Conf(conf)));
         return nodes[^1];
     }
 

@@ -113,7 +113,11 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         (await nodes[asked].GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("node").GetString();
 
     private Task<string[]> SetUpAsync(Machine machine, params string[] verb) => RunAsync(
-        machine, [TestNode.Program, .. verb, "--data-dir", machine.DataDir, "--set", $"dcron.node.name={machine.Name}", "--set", ThreeNodes.ArmsBriefly]);
+        machine,
+        [
+            TestNode.Program, .. verb, "--data-dir", machine.DataDir,
+            "--set", $"dcron.node.name={machine.Name}", "--set", ThreeNodes.ArmsBriefly, "--set", TestNode.ToleratesPauses,
+        ]);
 
     /// <summary>The words that it prints.</summary>
     private async Task<string[]> RunAsync(Machine machine, params string[] program)

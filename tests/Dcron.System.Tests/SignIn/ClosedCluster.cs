@@ -51,6 +51,7 @@ public sealed class ClosedCluster : IAsyncLifetime
 
     private string Ways => $$"""
         dcron.log.level = error
+        {{TestNode.ToleratesPauses}}
         dcron.executor.allow.users = ["*"]
         dcron.auth.oidc {
           issuer = "{{Provider.Issuer}}"

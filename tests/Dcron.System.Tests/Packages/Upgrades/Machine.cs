@@ -13,7 +13,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     // Nothing here is about speed: no node is taken for dead, and no due time given up, on a machine that is merely busy.
     private static readonly string[] Patient =
     [
-        "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m", "akka.coordinated-shutdown.default-phase-timeout=30s",
+        TestNode.ToleratesPauses, "akka.coordinated-shutdown.default-phase-timeout=30s",
         "akka.coordinated-shutdown.phases.cluster-exiting.timeout=1m", "dcron.node.drain-timeout=2m", "dcron.scheduler.no-node-grace=5m",
         "dcron.scheduler.doubt-grace=5m", "dcron.client.timeout=60s", "dcron.executor.warrant=10s",
     ];
