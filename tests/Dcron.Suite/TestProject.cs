@@ -16,6 +16,9 @@ internal sealed record TestProject(string Name)
            select new TestProject(folder.Name),
     ];
 
+    /// <summary>The name of its result and its logs.</summary>
+    public string Title { get; init; } = Name;
+
     /// <summary>Otherwise it fails if its filter leaves no test.</summary>
     public bool MayBeEmpty { get; init; }
 
@@ -29,17 +32,17 @@ internal sealed record TestProject(string Name)
     /// <param name="filter">Options of xunit's runner.</param>
     public async Task<Result> RunAsync(string[] filter)
     {
-        var trx = Path.Combine(Step.Logs, Name + ".trx");
+        var trx = Path.Combine(Step.Logs, Title + ".trx");
         File.Delete(trx);
-        var run = await Step.Of(Name, $"tests/{Name}", ["-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx, .. filter]).CountAsync();
+        var run = await Step.Of(Title, $"tests/{Name}", ["-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx, .. filter]).CountAsync();
 
         var parts = (File.Exists(trx) ? XDocument.Load(trx).Descendants() : []).ToLookup(element => element.Name.LocalName);
         var tests = parts["UnitTestResult"];
         var (passed, failed) = (WithOutcome("Passed").Count(), WithOutcome("Failed").Count());
         // A run that crashed, or that found no test, is a failure that no counter shows.
         if (failed == 0 && (run.Failed > 0 || (passed == 0 && !MayBeEmpty))) failed = 1;
-        var unexplained = run.Failures is [var crash] ? crash : $"{Name} has no test";
-        return new Result(Name, passed, failed, run.Took)
+        var unexplained = run.Failures is [var crash] ? crash : $"{Title} has no test";
+        return new Result(Title, passed, failed, run.Took)
         {
             Failures = failed == 0 ? [] : [.. WithOutcome("Failed").Select(FailureOf).DefaultIfEmpty(unexplained)],
             Skips = [.. WithOutcome("NotExecuted").Concat(WithOutcome("NotRunnable")).Select(SkipReasonOf)],

@@ -9,6 +9,8 @@ internal sealed class Tiers(Report report)
     // Fixed, so that CI fails because of the change at hand. "./build.sh chaos" draws a new seed.
     private const string ChaosSeed = "226699";
 
+    private const string Packages = "Dcron.SystemTests.Packages.*";
+
     private static readonly string[] NoSystemTests = ["-trait-", "tier=system"], NoReleaseTests = ["-trait-", "tier=release"];
 
     // Every step of CI has the same options, so each project is compiled once.
@@ -73,12 +75,16 @@ internal sealed class Tiers(Report report)
         Environment.SetEnvironmentVariable("DCRON_PACKED", Path.GetFullPath("artifacts/packed"));
         foreach (var project in TestProject.All) Precompiled.CopyInto(project.Folder);
 
-        await report.StageAsync("Chaos, packing, benchmark and the tests of each project", ChaosAndPackAsync, () => InTurnAsync(QuickProjects), async () =>
-        {
-            await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
-            report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
-        });
-        await report.StageAsync("System and package tests", () => InTurnAsync([TestProject.System], NoReleaseTests));
+        await report.StageAsync("Chaos, packing and unit tests", ChaosAndPackAsync, () => InTurnAsync(QuickProjects));
+        await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
+        await report.StageAsync(
+            "Packages, plugin, connectors and benchmark",
+            () => InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]),
+            async () =>
+            {
+                await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
+                report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
+            });
     }
 
     private Task<bool> PublishAsync(string project, string program) =>

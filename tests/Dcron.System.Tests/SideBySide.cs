@@ -2,15 +2,12 @@ using Dcron.SystemTests;
 using Dcron.SystemTests.Access;
 using Dcron.SystemTests.Alerts;
 using Dcron.SystemTests.EndToEnd;
-using Dcron.SystemTests.Packages.Debian;
-using Dcron.SystemTests.Packages.Upgrades;
-using Dcron.SystemTests.StoredData;
 using Dcron.SystemTests.Ui;
 using Xunit.Sdk;
 using Xunit.v3;
 
-// These specs wait more than half of their time, so five at once keep two cores busy.
-[assembly: CollectionBehavior(MaxParallelThreads = 5)]
+// Four at once keep two cores busy. More cost more CPU time in total, because slower specs keep their nodes and frequent jobs running for longer.
+[assembly: CollectionBehavior(MaxParallelThreads = 4)]
 [assembly: TestCollectionOrderer(typeof(SideBySide))]
 
 namespace Dcron.SystemTests;
@@ -19,10 +16,7 @@ namespace Dcron.SystemTests;
 public sealed class SideBySide : ITestCollectionOrderer
 {
     private static readonly string[] Longest =
-    [
-        ClustersCollection.Name, UiCollection.Name, nameof(TlsUpgradeSpec), nameof(StoredDataSpec), nameof(DebSpec), AskingCollection.Name,
-        nameof(HistoryGrowthSpec), nameof(JobAlertsSpec), nameof(DisasterRecoverySpec),
-    ];
+        [ClustersCollection.Name, UiCollection.Name, AskingCollection.Name, nameof(HistoryGrowthSpec), nameof(JobAlertsSpec), nameof(DisasterRecoverySpec)];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
         where TTestCollection : ITestCollection =>
