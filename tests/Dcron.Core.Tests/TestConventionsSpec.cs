@@ -11,7 +11,7 @@ public sealed class TestConventionsSpec
     public void Every_property_is_seeded() => Assert.Empty(
         from file in SourceTree.FilesIn("tests")
         where File.ReadLines(file).Contains("using CsCheck;")
-        where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample(Async)?\(", RegexOptions.ExplicitCapture, Patience)
+        where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample\w*\(", RegexOptions.None, Patience)
         select Path.GetFileName(file));
 
     [Fact]
