@@ -23,14 +23,27 @@ function Restore-Variables($To) {
 # Only "test all" runs the analyzers and fails on warnings.
 $BuildOptions = '--configuration', 'Release', '-p:Checks=false'
 
+$Node = 'src/Dcron.Node/bin/Release/net10.0/dcrond.dll'
+
+# MSBuild needs five seconds to find out that nothing has changed.
+function Test-Built {
+    if (-not ((Test-Path $Node) -and (Test-Path artifacts/built))) { return $false }
+    $built = (Get-Item artifacts/built).LastWriteTimeUtc
+    $inputs = @(Get-ChildItem src, hocon -Recurse) + @(Get-Item Directory.*.props, global.json)
+    -not ($inputs | Where-Object { $_.LastWriteTimeUtc -gt $built -and $_.FullName.Substring($PSScriptRoot.Length) -notmatch '[\\/](bin|obj)([\\/]|$)' })
+}
+
 function Run {
-    'Building Dcron. The first build takes a minute or two.'
-    $untuned = [Environment]::GetEnvironmentVariables()
-    Set-RuntimeTuning
-    dotnet build src/Programs.slnf @BuildOptions --verbosity minimal; Assert-Done
-    Restore-Variables $untuned
+    if (-not (Test-Built)) {
+        'Building Dcron. The first build takes a minute or two.'
+        $untuned = [Environment]::GetEnvironmentVariables()
+        Set-RuntimeTuning
+        dotnet build src/Programs.slnf @BuildOptions --verbosity minimal; Assert-Done
+        Restore-Variables $untuned
+        New-Item -ItemType File -Force artifacts/built | Out-Null
+    }
     $adopt = @(if ($IsLinux -or $IsMacOS) { '--config', 'docs/examples/adopt.conf' })
-    dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf @adopt `
+    dotnet $Node --config hocon/single.conf @adopt `
         --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab @Rest
     exit $LASTEXITCODE
 }

@@ -36,10 +36,22 @@ tune_runtime() {
 # Only "test all" runs the analyzers and fails on warnings.
 build_options=(--configuration Release -p:Checks=false)
 
+node=src/Dcron.Node/bin/Release/net10.0/dcrond.dll
+
+# MSBuild needs five seconds to find out that nothing has changed.
+is_built() {
+  [[ -e $node && -e artifacts/built ]] &&
+    [[ -z $(find src hocon Directory.*.props global.json \( -name bin -o -name obj \) -prune -o -newer artifacts/built -print) ]]
+}
+
 do_run() {
-  echo "Building Dcron. The first build takes a minute or two."
-  (tune_runtime && dotnet build src/Programs.slnf "${build_options[@]}" --verbosity minimal)
-  exec dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf --config docs/examples/adopt.conf \
+  if ! is_built; then
+    echo "Building Dcron. The first build takes a minute or two."
+    (tune_runtime && dotnet build src/Programs.slnf "${build_options[@]}" --verbosity minimal)
+    mkdir -p artifacts
+    touch artifacts/built
+  fi
+  exec dotnet "$node" --config hocon/single.conf --config docs/examples/adopt.conf \
     --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab "$@"
 }
 

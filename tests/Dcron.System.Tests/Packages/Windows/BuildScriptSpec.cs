@@ -42,6 +42,27 @@ public sealed class BuildScriptSpec : IDisposable
         Assert.Equal(ofBash.Length, ofPowerShell.Length);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Run_builds_only_after_a_change_or_a_failed_build(bool inPowerShell)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the stubs are shell scripts");
+        const string node = "src/Dcron.Node/bin/Release/net10.0/dcrond.dll";
+        Prepare();
+        foreach (var file in new[] { node, "src/Dcron.Node/Program.cs", "hocon/single.conf", "Directory.Build.props", "global.json" }) Write(file, "");
+        string[] lines =
+        [
+            Run(3), Run(0), Run(0), $"touch -d tomorrow clone/{node}", Run(0), "touch -d tomorrow clone/src/Dcron.Node/Program.cs", Run(0),
+        ];
+
+        var notes = await NotesAsync(inPowerShell ? PowerShell.Here : "bash", lines);
+
+        Assert.Equal("build build run run run build run", string.Join(' ', notes.Select(note => note.Contains("[build]") ? "build" : "run")));
+
+        string Run(int code) => inPowerShell ? $"$env:FAIL_WITH = {code}; clone/build.ps1 run" : $"FAIL_WITH={code} clone/build.sh run";
+    }
+
     private void Prepare()
     {
         foreach (var script in new[] { "build.sh", "build.ps1" }) Write(script, File.ReadAllText(Repository.PathOf(script)));
