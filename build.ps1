@@ -20,7 +20,7 @@ function Restore-Variables($To) {
     }
 }
 
-# Only "test all" runs the analyzers and fails on warnings.
+# Without analyzers. Of these verbs, only "test all" runs them and fails on warnings.
 $BuildOptions = '--configuration', 'Release', '-p:Checks=false'
 
 $Node = 'src/Dcron.Node/bin/Release/net10.0/dcrond.dll'

@@ -15,11 +15,11 @@ usage: ./build.sh VERB [arguments]
                        vm        install the deb in a Debian guest, and test limits, restarts, an upgrade, a reboot and a power cut
                        platforms run a node of the arm64 build under qemu-user, and one of the musl build
                        cron      run the same crontabs under Debian's cron and under Dcron, and test the package dcron-cron
-                       NAME...   every test of the projects whose name contains NAME
-                     These install the Debian packages that they need.
+                       NAME...   every test of the projects whose name contains NAME, system tests included
+                     These install the Debian packages that they need, as root or with sudo.
   explore [seconds]  run the quick tests with new seeds, then each simulation and fuzzer for that long (300)
-  chaos [options]    run a real cluster under faults for two minutes and check the guarantees; --help lists the options
-  takeover [options] measure the failover time of a real cluster; --help lists the options
+  chaos [options]    run a real cluster under faults for two minutes and check the guarantees (Linux); --help lists the options
+  takeover [options] measure the failover time of a real cluster (Linux); --help lists the options
   ci                 the same as test all
   bench [arguments]  run the benchmarks
   publish            publish dcrond, dcron and the connectors into artifacts
@@ -33,7 +33,7 @@ tune_runtime() {
   export DOTNET_TieredPGO=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0
 }
 
-# Only "test all" runs the analyzers and fails on warnings.
+# Without analyzers. Of these verbs, only "test all" runs them and fails on warnings.
 build_options=(--configuration Release -p:Checks=false)
 
 node=src/Dcron.Node/bin/Release/net10.0/dcrond.dll
