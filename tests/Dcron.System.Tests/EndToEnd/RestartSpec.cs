@@ -60,6 +60,8 @@ public sealed class RestartSpec
 
         var ending = node.Process.TerminateAsync();
         await node.UntilAsync("HTTP takes no more requests", async () => (await node.TryDcronAsync("job", "list")).ExitCode == 3);
+        // The web server stops before the executor does.
+        await node.UntilAsync("the node drains", () => node.Process.Log.Contains("Draining: waiting for", StringComparison.Ordinal));
         Assert.False(ending.IsCompleted, "The node did not wait for what it runs.");
         await File.WriteAllTextAsync(mayEnd, "");
 
