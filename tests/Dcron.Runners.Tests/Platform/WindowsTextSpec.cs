@@ -7,7 +7,7 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>Command lines and output of Windows, as far as they are text. Real processes are in Dcron.Packages.Tests.</summary>
+/// <summary>Command lines and output of Windows, as far as they are text. Real processes are in Dcron.System.Tests.</summary>
 public sealed class WindowsTextSpec
 {
     [Fact]
