@@ -90,10 +90,6 @@ public sealed class ArchitectureSpec
     public void Downs_nodes_in_one_place() =>
         Assert.Equal(["Dcron.Actors/Nodes/NodeRemoval.cs"], FindInAkkaCode(@"(?<!Status)\.Down\b"));
 
-    /// <summary>An actor that awaits its own stop deadlocks. This replaces the slow analyzer AK1002.</summary>
-    [Fact]
-    public void Awaits_no_graceful_stop() => Assert.Empty(FindInAkkaCode(@"\bGracefulStop\b"));
-
     /// <summary>The path in src of each match, in the files that use Akka.</summary>
     private static IEnumerable<string> FindInAkkaCode(string pattern) =>
         from file in SourceTree.FilesIn("src")

@@ -16,7 +16,14 @@ internal sealed record WireType(string Manifest, Type Type, Func<object, byte[]>
 /// </summary>
 internal static class WireTable
 {
-    public static readonly ImmutableArray<WireType> Rows =
+    public static readonly ImmutableArray<WireType> Rows = ListRows();
+
+    public static readonly FrozenDictionary<Type, WireType> ByType = Rows.ToFrozenDictionary(row => row.Type);
+
+    public static readonly FrozenDictionary<string, WireType> ByManifest = Rows.ToFrozenDictionary(row => row.Manifest);
+
+    // Analyzers would have the compiler bind a field's initializer again for each of its rows, which takes more than a minute.
+    private static ImmutableArray<WireType> ListRows() =>
     [
         // The journal and its snapshots.
         Journal.PartitionEntries.Events("pe"),
@@ -237,10 +244,6 @@ internal static class WireTable
         // The event stream.
         Row("ub", WireMapper.ToProto, Proto.UpdateBatch.Parser, WireMapper.ToCore),
     ];
-
-    public static readonly FrozenDictionary<Type, WireType> ByType = Rows.ToFrozenDictionary(row => row.Type);
-
-    public static readonly FrozenDictionary<string, WireType> ByManifest = Rows.ToFrozenDictionary(row => row.Manifest);
 
     public static WireType Row<TCore, TProto>(string manifest, Func<TCore, TProto> write, MessageParser<TProto> parser, Func<TProto, TCore> read)
         where TCore : class
