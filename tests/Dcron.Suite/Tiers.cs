@@ -75,28 +75,28 @@ internal sealed class Tiers(Report report)
         Environment.SetEnvironmentVariable("DCRON_PACKED", Path.GetFullPath("artifacts/packed"));
         foreach (var project in TestProject.All) Precompiled.CopyInto(project.Folder);
 
-        await report.StageAsync("Chaos, packing and unit tests", ChaosAndPackAsync, () => InTurnAsync(QuickProjects));
+        // The package tests come first: they compile an earlier release, and the compiler is still warm.
+        await report.StageAsync("Packages, plugin, connectors and benchmark", PackagesAsync, async () =>
+        {
+            await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
+            report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
+        });
+        await report.StageAsync("Chaos and unit tests", ChaosAsync, () => InTurnAsync(QuickProjects));
         await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
-        await report.StageAsync(
-            "Packages, plugin, connectors and benchmark",
-            () => InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]),
-            async () =>
-            {
-                await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
-                report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
-            });
     }
 
     private Task<bool> PublishAsync(string project, string program) =>
         PrepareAsync(new Step($"publish-{program}", "dotnet", ["publish", project, "--no-build", .. AsShipped, "--output", $"artifacts/{program}"]));
 
-    private async Task ChaosAndPackAsync()
+    private async Task PackagesAsync()
     {
-        report.Add(OperatingSystem.IsLinux()
-            ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--seed", ChaosSeed).CountAsync()
-            : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
         await PrepareAsync(Step.Of("pack", "packaging/Dcron.Pack", "--for-tests", "artifacts/packed"));
+        await InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]);
     }
+
+    private async Task ChaosAsync() => report.Add(OperatingSystem.IsLinux()
+        ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--jobs", "150", "--seed", ChaosSeed).CountAsync()
+        : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
 
     // With the options of "./build.sh run", so that neither compiles again what the other has.
     private Task<bool> BuildAsync(IEnumerable<TestProject> projects)
