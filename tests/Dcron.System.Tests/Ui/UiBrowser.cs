@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsyncDisposable
 {
     private static readonly string[] Arguments =
-        ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
+        ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
 
     // The first draws the same pages without a window around each.
     private static readonly string[] Programs = ["chromium-headless-shell", "chromium"];

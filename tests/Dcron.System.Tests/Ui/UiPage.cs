@@ -174,9 +174,11 @@ public sealed class UiPage : IAsyncDisposable
             async () => {
               const notes = document.querySelectorAll('#away, #blazor-error-ui');
               for (const note of notes) note.style.display = 'block';
-              const found = await axe.run({ resultTypes: ['violations'], selectors: false });
+              const mild = axe._audit.rules.filter(rule => rule.impact === 'minor' || rule.impact === 'moderate');
+              const rules = Object.fromEntries(mild.map(rule => [rule.id, { enabled: false }]));
+              const found = await axe.run({ rules, resultTypes: ['violations'], selectors: false });
               for (const note of notes) note.style.display = '';
-              return found.violations.filter(v => v.impact === 'serious' || v.impact === 'critical')
+              return found.violations
                 .map(v => [`${v.id} (${v.impact}): ${v.help}`, ...v.nodes.slice(0, 5).map(node => node.html)].join('\n  '));
             }
             """);
