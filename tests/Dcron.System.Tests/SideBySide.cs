@@ -1,7 +1,12 @@
 using Dcron.SystemTests;
 using Dcron.SystemTests.Access;
 using Dcron.SystemTests.Alerts;
+using Dcron.SystemTests.Channels;
 using Dcron.SystemTests.EndToEnd;
+using Dcron.SystemTests.Network;
+using Dcron.SystemTests.SignIn;
+using Dcron.SystemTests.Storage.Managed;
+using Dcron.SystemTests.StoredData;
 using Dcron.SystemTests.Ui;
 using Xunit.Sdk;
 using Xunit.v3;
@@ -16,7 +21,11 @@ namespace Dcron.SystemTests;
 public sealed class SideBySide : ITestCollectionOrderer
 {
     private static readonly string[] Longest =
-        [ClustersCollection.Name, UiCollection.Name, AskingCollection.Name, nameof(HistoryGrowthSpec), nameof(JobAlertsSpec), nameof(DisasterRecoverySpec)];
+    [
+        ClustersCollection.Name, UiCollection.Name, nameof(StoredDataSpec), nameof(IncidentSpec), nameof(ThreeMachinesSpec), AskingCollection.Name,
+        nameof(HistoryGrowthSpec), nameof(DisasterRecoverySpec), nameof(RestartSpec), nameof(ManagedChannelsSpec), nameof(StoreMembersSpec),
+        nameof(JobAlertsSpec), ClosedCluster.Name,
+    ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
         where TTestCollection : ITestCollection =>

@@ -13,7 +13,7 @@ public sealed class JobHealthSpec : IAsyncDisposable
     public JobHealthSpec()
     {
         var ports = FreePorts.Next(2);
-        string[] settings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.audit.mode=on"];
+        string[] settings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600"];
         node = TestNode.Start("n1", ports[0], ports[1], Path.Combine(folder, "n1"), settings, TestNode.Conf("single.conf"));
     }
 
@@ -44,6 +44,8 @@ public sealed class JobHealthSpec : IAsyncDisposable
         (await node.Http.DeleteAsync("/api/jobs/hasty")).EnsureSuccessStatusCode();
         await Until.TrueAsync("no health is exported", async () => !(await node.Http.GetStringAsync("/metrics")).Contains("dcron_job_healthy{"));
 
+        await ARefusedNotificationIsCountedFromZeroAsync();
+
         async Task AssertFailingAsync()
         {
             await UntilAsync("/api/badge", "1 of 2 failing");
@@ -57,36 +59,18 @@ public sealed class JobHealthSpec : IAsyncDisposable
         }
     }
 
-    [Fact]
-    public async Task A_silence_and_an_acknowledgement_survive_a_crash_and_are_audited()
+    public async ValueTask DisposeAsync()
     {
-        await node.UntilReadyAsync();
-        await DcronAsync($"channel set hook type=webhook url={hook.Address}");
-        await DcronAsync($"silence create backup-* --until {TimeProvider.System.GetUtcNow().AddHours(2):yyyy-MM-ddTHH:mm:ssZ} --reason disk");
-        await PutAsync("backup-db", "exit 3");
-        await PutAsync("payroll", "exit 4");
-        await RunAsync("backup-db");
-        await UntilAsync("/api/alerts/status", "backup-db.*silencedUntil");
-        await RunAsync("payroll");
-        await ReceivedAsync("payroll failed");
-        await DcronAsync("alert ack payroll --reason restoring");
-
-        await node.KillAsync();
-        node.Restart();
-        await node.UntilReadyAsync();
-
-        Assert.Contains("restoring", await DcronAsync("alert status -o json"));
-        Assert.DoesNotContain(hook.Taken, body => body.Contains("backup-db"));
-        await DcronAsync($"silence delete {(await DcronAsync("silence list -o name")).Trim()}");
-        await ReceivedAsync("backup-db failed");
-        await UntilAsync("/api/audit", "silence.delete.*alert.acknowledge.*silence.create");
+        await node.DisposeAsync();
+        hook.Dispose();
+        await Folders.DeleteAsync(folder);
     }
 
-    [Fact]
-    public async Task A_channel_that_refuses_for_good_raises_a_counter_that_began_at_zero()
+    private static string Gauge(string name, string job, string value) => $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
+
+    private async Task ARefusedNotificationIsCountedFromZeroAsync()
     {
         const string Failed = """dcron_alerts_tries_total\{[^}]*channel="hook",result="failed"\} """;
-        await node.UntilReadyAsync();
         await DcronAsync($"channel set hook type=webhook url={hook.Address}");
         await UntilAsync("/metrics", Failed + "0");
         hook.Answers.Enqueue(404);
@@ -96,15 +80,6 @@ public sealed class JobHealthSpec : IAsyncDisposable
 
         await UntilAsync("/metrics", Failed + "1");
     }
-
-    public async ValueTask DisposeAsync()
-    {
-        await node.DisposeAsync();
-        hook.Dispose();
-        await Folders.DeleteAsync(folder);
-    }
-
-    private static string Gauge(string name, string job, string value) => $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
 
     private Task PutAsync(string name, string command, object? expect = null) =>
         node.PutJobAsync(name, new { schedule = "@manually", expect, work = new { kind = "shell", command } });
@@ -127,7 +102,4 @@ public sealed class JobHealthSpec : IAsyncDisposable
         async Task<bool> MatchesAsync() => wanted.IsMatch(said = await node.Http.GetStringAsync(path));
         return Until.TrueAsync($"{path} matches {pattern}", MatchesAsync, () => said);
     }
-
-    private Task ReceivedAsync(string text) =>
-        Until.TrueAsync($"the receiver has '{text}'", () => hook.Taken.Any(body => body.Contains(text)), () => string.Join('\n', hook.Taken));
 }

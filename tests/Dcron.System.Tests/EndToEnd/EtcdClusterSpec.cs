@@ -1,110 +1,126 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Real nodes on a real etcd: both lose a process at the same moment, and no due time runs twice or vanishes.</summary>
+/// <summary>Real nodes on a real etcd: whichever processes die, no due time runs twice or vanishes.</summary>
 [Collection(ClustersCollection.Name)]
-public sealed class EtcdClusterSpec
+public sealed class EtcdClusterSpec : IAsyncDisposable
 {
-    [Fact]
-    public async Task Kill_9_of_the_schedulers_node_and_of_etcds_leader_doubles_nothing_and_explains_every_due_time()
-    {
-        await using var etcd = await EtcdServers.StartAsync(3);
-        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 3, ThreeNodes.ArmsBriefly);
-        var runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
-        await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
-        await UntilAsync(cluster, "three runs", () => runs.Read().Count >= 3);
+    // The default of dcron.scheduler.arm-ahead is 15 s.
+    private static readonly TimeSpan WithinArmed = TimeSpan.FromSeconds(10), BeyondArmed = TimeSpan.FromSeconds(17);
 
-        var victim = await cluster.SchedulerAsync();
-        var term = await cluster.TermAsync(victim);
-        var leader = await etcd.LeaderAsync();
-        await Task.WhenAll(victim.KillAsync(), etcd.KillAsync(leader));
-        var killed = TimeProvider.System.GetUtcNow();
+    private EtcdServers etcd = null!;
+    private ThreeNodes cluster = null!;
 
-        var survivor = cluster.Nodes.First(n => n != victim);
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.TermAsync(survivor) > term, () => cluster.AllLogs);
-        await UntilAsync(cluster, "a run that was not armed before the kill", () => runs.Read().Any(r => r.Due > killed + ThreeNodes.BeyondArmed));
+    private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-        var unrun = await runs.UnrunAsync(survivor, () => cluster.AllLogs);
-        Assert.All(unrun, e => Assert.Equal("Lost", e.GetProperty("outcome").GetString()));
-        Assert.All(unrun, e => Assert.Equal(victim.Name, e.GetProperty("node").GetString()));
-
-        etcd.Start(leader);
-        victim.Restart();
-        await victim.UntilReadyAsync();
-    }
+    private RunFile Runs => new(Path.Combine(cluster.Directory, "runs"));
 
     [Fact]
-    public async Task While_all_of_etcd_is_away_armed_work_runs_and_afterwards_scheduling_goes_on_by_itself()
+    public async Task Three_nodes_survive_the_loss_of_etcd_of_the_scheduler_of_their_majority_and_of_all_nodes()
     {
-        await using var etcd = await EtcdServers.StartAsync(3);
-        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 3, "dcron.scheduler.arm-ahead=15s");
-        var runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
-        await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
-        await UntilAsync(cluster, "three runs", () => runs.Read().Count >= 3);
+        await StartAsync(members: 3, nodes: 3, "etcd.conf");
 
-        for (var member = 0; member < 3; member++) await etcd.KillAsync(member);
-        var killed = TimeProvider.System.GetUtcNow();
-        await UntilAsync(cluster, "a run due 10 s after the kill", () => runs.Read().Any(r => r.Due > killed.AddSeconds(10)));
-        for (var member = 0; member < 3; member++) etcd.Start(member);
+        await ArmedWorkRunsWhileEtcdIsDownAsync();
+        await KillTheSchedulerAndTheLeaderOfEtcdAsync();
+        var (last, second, third) = await OneNodeContinuesAloneAsync();
 
-        await UntilAsync(cluster, "a run that was not armed before the kill", () => runs.Read().Any(r => r.Due > killed.AddSeconds(17)));
-        var unrun = await runs.UnrunAsync(cluster.Nodes[0], () => cluster.AllLogs);
-        Assert.True(unrun.Count == 0, $"Not run: {string.Join("; ", unrun)}\n{cluster.AllLogs}");
-        Assert.All(cluster.Nodes, n => Assert.False(n.HasExited));
-    }
-
-    [Fact]
-    public async Task With_etcd_lease_conf_one_of_two_nodes_goes_on_alone_also_when_the_other_had_the_lowest_address()
-    {
-        await using var etcd = await EtcdServers.StartAsync(1);
-        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 2, TestNode.DetectsPauses, "etcd-lease.conf");
-        var runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
-        var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
-        await first.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
-        await UntilAsync(cluster, "three runs", () => runs.Read().Count >= 3);
-        Assert.Equal(first.Name, (await cluster.SchedulerAsync()).Name);
-        var term = await cluster.TermAsync(first);
-
-        await first.KillAsync();
-        var killed = TimeProvider.System.GetUtcNow();
-
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.TermAsync(second) > term, () => cluster.AllLogs);
-        await UntilAsync(cluster, "a run due 25 s after the kill", () => runs.Read().Any(r => r.Due > killed.AddSeconds(25)));
-        var unrun = await runs.UnrunAsync(second, () => cluster.AllLogs);
-        Assert.All(unrun, e => Assert.Equal("Lost", e.GetProperty("outcome").GetString()));
-        Assert.False(second.HasExited);
-    }
-
-    [Fact]
-    public async Task One_of_three_goes_on_alone_and_any_one_begins_anew_after_all_were_down()
-    {
-        await using var etcd = await EtcdServers.StartAsync(1);
-        await using var cluster = await ThreeNodes.StartOnEtcdAsync(etcd, 3, ThreeNodes.ArmsBriefly);
-        var runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
-        await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
-        await UntilAsync(cluster, "three runs", () => runs.Read().Count >= 3);
-        var scheduler = await cluster.SchedulerAsync();
-        var last = cluster.Nodes.Last(n => n != scheduler);
-        var second = cluster.Nodes.Single(n => n != scheduler && n != last);
-        var term = await cluster.TermAsync(last);
-
-        await Task.WhenAll(scheduler.KillAsync(), second.KillAsync());
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.TermAsync(last) > term, () => cluster.AllLogs);
-        // If the survivor is older than the second node, its term can begin before that node is removed.
-        List<string> removed = [];
-        await Until.TrueAsync("two nodes are removed", async () => (removed = await RemovedAsync(last)).Count >= 2, () => cluster.AllLogs);
-        Assert.Equal(new[] { scheduler.Name, second.Name }.Order(), removed.Order());
-
+        // Any node can start the cluster again, not only the one that ran last.
         await last.KillAsync();
         second.Restart();
         await second.UntilReadyAsync();
-        scheduler.Restart();
+        third.Restart();
         last.Restart();
         await cluster.UntilAllUpAsync();
-        var back = TimeProvider.System.GetUtcNow();
-        await UntilAsync(cluster, "a run after all are back", () => runs.Read().Any(r => r.Due > back));
+        await UntilRunAfterAsync(Now);
+        await LostAsync(second);
+    }
 
-        var unrun = await runs.UnrunAsync(second, () => cluster.AllLogs);
-        Assert.All(unrun, e => Assert.Equal("Lost", e.GetProperty("outcome").GetString()));
+    [Fact]
+    public async Task With_a_lease_one_of_two_nodes_continues_alone_even_if_the_other_had_the_lowest_address()
+    {
+        await StartAsync(members: 1, nodes: 2, "etcd-lease.conf", TestNode.DetectsPauses, ThreeNodes.ArmsBriefly);
+        var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
+        Assert.Equal(first.Name, (await cluster.SchedulerAsync()).Name);
+
+        await FailOverAsync(second, first.KillAsync);
+
+        await UntilRunAfterAsync(Now + ThreeNodes.BeyondArmed);
+        await LostAsync(second);
+        Assert.False(second.HasExited);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (cluster is not null) await cluster.DisposeAsync();
+        if (etcd is not null) await etcd.DisposeAsync();
+    }
+
+    private async Task StartAsync(int members, int nodes, string config, params string[] settings)
+    {
+        etcd = await EtcdServers.StartAsync(members);
+        cluster = await ThreeNodes.StartOnEtcdAsync(etcd, nodes, config, settings);
+        await cluster.Nodes[0].PutJobAsync(RunFile.Job, Runs.Document("* * * * * *"));
+        await Until.TrueAsync("three runs", () => Runs.Read().Count >= 3, () => cluster.AllLogs);
+    }
+
+    private async Task ArmedWorkRunsWhileEtcdIsDownAsync()
+    {
+        for (var member = 0; member < 3; member++) await etcd.KillAsync(member);
+        var killed = Now;
+        await UntilRunAfterAsync(killed + WithinArmed);
+        for (var member = 0; member < 3; member++) etcd.Start(member);
+
+        await UntilRunAfterAsync(killed + BeyondArmed);
+        var unrun = await Runs.UnrunAsync(cluster.Nodes[0], () => cluster.AllLogs);
+        Assert.True(unrun.Count == 0, $"Not run: {string.Join("; ", unrun)}\n{cluster.AllLogs}");
+        Assert.All(cluster.Nodes, node => Assert.False(node.HasExited));
+    }
+
+    private async Task KillTheSchedulerAndTheLeaderOfEtcdAsync()
+    {
+        var (victim, leader) = (await cluster.SchedulerAsync(), await etcd.LeaderAsync());
+        var survivor = cluster.Nodes.First(node => node != victim);
+
+        var killed = await FailOverAsync(survivor, () => Task.WhenAll(victim.KillAsync(), etcd.KillAsync(leader)));
+
+        await UntilRunAfterAsync(killed + BeyondArmed);
+        Assert.All(await LostAsync(survivor), node => Assert.Equal(victim.Name, node));
+        etcd.Start(leader);
+        victim.Restart();
+        await victim.UntilReadyAsync();
+        await cluster.UntilAllUpAsync();
+    }
+
+    private async Task<(TestNode Survivor, TestNode Second, TestNode Scheduler)> OneNodeContinuesAloneAsync()
+    {
+        var scheduler = await cluster.SchedulerAsync();
+        var survivor = cluster.Nodes.Last(node => node != scheduler);
+        var second = cluster.Nodes.Single(node => node != scheduler && node != survivor);
+        List<string> expected = [.. await RemovedAsync(survivor), scheduler.Name, second.Name];
+
+        await FailOverAsync(survivor, () => Task.WhenAll(scheduler.KillAsync(), second.KillAsync()));
+
+        // If the survivor is older than the second node, its term can begin before that node is removed.
+        var removed = await Until.SeenAsync("two more nodes are removed", () => RemovedAsync(survivor), nodes => nodes.Count >= expected.Count);
+        Assert.Equal(expected.Order(), removed.Order());
+        return (survivor, second, scheduler);
+    }
+
+    /// <returns>The time of the kill.</returns>
+    private async Task<DateTimeOffset> FailOverAsync(TestNode survivor, Func<Task> kill)
+    {
+        var term = await cluster.TermAsync(survivor);
+        await kill();
+        var killed = Now;
+        await Until.TrueAsync($"a term above {term}", async () => await cluster.TermAsync(survivor) > term, () => cluster.AllLogs);
+        return killed;
+    }
+
+    /// <summary>Asserts that every due time that did not run is recorded as lost, and returns the nodes that lost them.</summary>
+    private async Task<List<string?>> LostAsync(TestNode asked)
+    {
+        var unrun = await Runs.UnrunAsync(asked, () => cluster.AllLogs);
+        Assert.All(unrun, due => Assert.Equal("Lost", due.GetProperty("outcome").GetString()));
+        return [.. unrun.Select(due => due.GetProperty("node").GetString())];
     }
 
     private static async Task<List<string>> RemovedAsync(TestNode asked) =>
@@ -115,5 +131,6 @@ public sealed class EtcdClusterSpec
            select node.GetString()!,
     ];
 
-    private static Task UntilAsync(ThreeNodes cluster, string phase, Func<bool> condition) => Until.TrueAsync(phase, condition, () => cluster.AllLogs);
+    private Task UntilRunAfterAsync(DateTimeOffset time) =>
+        Until.TrueAsync($"a run due after {time:T}", () => Runs.Read().Any(run => run.Due > time), () => cluster.AllLogs);
 }

@@ -3,7 +3,8 @@ using System.Text.Json;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>What real work sees, and what becomes of it, on one real node.</summary>
-public sealed class JobRunsSpec(OneNode node) : IClassFixture<OneNode>
+[Collection(OneNodeCollection.Name)]
+public sealed class JobRunsSpec(OneNode node)
 {
     private const string Never = "@manually";
 

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>Overlap, runs with overrides and kills, on one real node with real processes.</summary>
-public sealed class OverlapSpec(OneNode node) : IClassFixture<OneNode>
+[Collection(OneNodeCollection.Name)]
+public sealed class OverlapSpec(OneNode node)
 {
     [Fact]
     public async Task Never_runs_two_at_once_though_each_takes_longer_than_the_time_between_them()

@@ -12,8 +12,11 @@ public sealed class RestartSpec
     {
         using var hook = new WebhookReceiver();
         await using var node = await OneNode.StartAsync(
-            $"dcron.executor.orphans={orphans}", $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0");
-        var checks = await Task.WhenAll(RestartSteps.ExitCodeListsAsync(node), RestartSteps.PauseAfterFailuresAsync(node, hook), RestartSteps.MarkAsync(node));
+            $"dcron.executor.orphans={orphans}", $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600",
+            "dcron.audit.mode=on");
+        var checks = await Task.WhenAll(
+            RestartSteps.ExitCodeListsAsync(node), RestartSteps.PauseAfterFailuresAsync(node, hook), RestartSteps.MarkAsync(node),
+            RestartSteps.SilenceAndAcknowledgementAsync(node, hook), RestartSteps.QueuedRerunsAsync(node, killed));
         var runs = new RunFile(Path.Combine(node.Directory, "runs"));
         await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
         await node.Process.PutJobAsync("careful", new

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Dcron.SystemTests.Night;
 
 namespace Dcron.SystemTests.EndToEnd;
 
@@ -72,6 +74,75 @@ internal static class RestartSteps
             Assert.Contains("already marked", (await node.DcronAsync("execution", "mark-succeeded", failed, "--reason", "again")).Out);
             Assert.Contains("Upgraded the store to format 3", node.Process.Log);
         };
+    }
+
+    public static async Task<Func<Task>> SilenceAndAcknowledgementAsync(OneNode node, WebhookReceiver alerts)
+    {
+        var until = $"{TimeProvider.System.GetUtcNow().AddHours(2):yyyy-MM-ddTHH:mm:ssZ}";
+        await node.DcronAsync("silence", "create", "backup-*", "--until", until, "--reason", "disk");
+        foreach (var job in new[] { "backup-db", "payroll" })
+        {
+            await node.Process.PutJobAsync(job, new { schedule = "@manually", work = new { kind = "shell", command = "exit 3" } });
+            await node.RunJobAsync(job);
+        }
+
+        await UntilMatchesAsync("/api/alerts/status", "backup-db.*silencedUntil");
+        await node.UntilAsync("the alert is sent", () => IsSent("payroll failed"));
+        await node.DcronAsync("alert", "ack", "payroll", "--reason", "restoring");
+
+        return async () =>
+        {
+            Assert.Contains("restoring", (await node.DcronAsync("alert", "status", "-o", "json")).Out);
+            Assert.False(IsSent("backup-db"));
+            await node.DcronAsync("silence", "delete", (await node.DcronAsync("silence", "list", "-o", "name")).Out.Trim());
+            await node.UntilAsync("the silenced alert is sent", () => IsSent("backup-db failed"));
+            await UntilMatchesAsync("/api/audit", "silence.delete.*alert.acknowledge.*silence.create");
+        };
+
+        bool IsSent(string text) => alerts.Taken.Any(body => body.Contains(text, StringComparison.Ordinal));
+
+        Task UntilMatchesAsync(string path, string pattern) => Until.SeenAsync(
+            $"{path} matches {pattern}", () => node.Process.Http.GetStringAsync(path), text => Regex.IsMatch(text, pattern, RegexOptions.Singleline, Patience));
+    }
+
+    /// <summary>Queued reruns are in the memory of one node. A restart cancels them, and the report offers them again.</summary>
+    public static async Task<Func<Task>> QueuedRerunsAsync(OneNode node, bool killed)
+    {
+        var labels = new { team = "repair" };
+        string[] rerun = ["night", "1h", "--label", "team=repair", "--run-from", "head", "--yes"];
+        await PutHeadAsync("@manually");
+        // No node has the tag, so the first due time holds up the second without a running process.
+        await PutTailAsync(new { tags = new { gpu = "none" }, wait = "1h" });
+        var due = "";
+        for (var i = 1; i <= 2; i++)
+        {
+            due = await DueSoon.PutAsync(PutHeadAsync);
+            await UntilReportedAsync($"{i} failed, {i} did not run");
+        }
+
+        Assert.Contains("A restart of the API node cancels", (await node.DcronAsync(rerun)).Error);
+        await UntilReportedAsync("4 scheduled, 1 succeeded, 1 failed");
+        await node.UntilAsync("the queue is logged", () => node.Process.Log.Contains($"Queued 1 reruns of head, due {due} to {due}."));
+
+        return async () =>
+        {
+            Assert.Equal(!killed, node.Process.Log.Contains($"Cancelled the queued rerun of head.{due.Replace("-", "").Replace(":", "")}"));
+            await PutTailAsync(target: null);
+            await UntilReportedAsync("2 succeeded, 1 failed, 1 did not run");
+            await node.DcronAsync(rerun);
+            await UntilReportedAsync("4 scheduled, 4 succeeded");
+        };
+
+        async Task<JsonElement> PutHeadAsync(string schedule)
+        {
+            await node.Process.PutJobAsync("head", new { schedule, labels, work = new { kind = "shell", command = "test $DCRON_TRIGGER = backfill" } });
+            return await node.Process.GetAsync("/api/jobs/head");
+        }
+
+        Task PutTailAsync(object? target) =>
+            node.Process.PutJobAsync("tail", new { after = new { jobs = new[] { "head" } }, labels, target, work = new { kind = "noop" } });
+
+        Task UntilReportedAsync(string counts) => node.Process.UntilAnswersAsync("/api/night?when=1h&format=text&label=team%3Drepair", counts);
     }
 
     /// <summary>The job extract fails, so that load is skipped. Returns the failed execution.</summary>

@@ -37,9 +37,9 @@ public sealed class ThreeNodes : IAsyncDisposable
         StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, beforeNext);
 
     /// <summary>The same on etcd, with as many nodes as wanted; the first has the lowest address.</summary>
-    /// <param name="settings">As for <c>--set</c>.</param>
     /// <param name="more">A further file of settings that comes with dcrond.</param>
-    public static Task<ThreeNodes> StartOnEtcdAsync(EtcdServers etcd, int count, string settings, string more = "etcd.conf") => StartAsync(
+    /// <param name="settings">As for <c>--set</c>.</param>
+    public static Task<ThreeNodes> StartOnEtcdAsync(EtcdServers etcd, int count, string more, string[] settings) => StartAsync(
         "etcd.conf",
         $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}",
         withSeeds: more != "etcd.conf",
