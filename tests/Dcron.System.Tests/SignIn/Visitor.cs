@@ -16,6 +16,7 @@ public sealed class Visitor : IDisposable
     public Visitor(string node, X509Certificate2 authority, X509Certificate2? own)
     {
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, CookieContainer = Cookies, ConnectCallback = ConnectAsync };
+        handler.Expect100ContinueTimeout = Patience;
         handler.SslOptions.ClientCertificates = own is null ? null : [own];
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
         {
@@ -52,6 +53,8 @@ public sealed class Visitor : IDisposable
     public async Task<Answer> SendAsync(HttpMethod method, string path, HttpContent? body = null)
     {
         using var request = new HttpRequestMessage(method, path) { Content = body };
+        // The node closes the connection when it refuses a large body, and a client that is still sending would not read the answer.
+        if (body?.Headers.ContentLength > 16 * 1024) request.Headers.ExpectContinue = true;
         if (method != HttpMethod.Get && Origin is not null) request.Headers.Add("Origin", Origin);
         if (Bearer is not null) request.Headers.Add("Authorization", "Bearer " + Bearer);
         using var answer = await http.SendAsync(request);
