@@ -49,7 +49,7 @@ missing_packages() {
     [[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]] || echo rabbitmq-server
   fi
   if wanted Dcron.System.Tests vm cron-suite; then
-    [[ -x /usr/sbin/debootstrap ]] || echo debootstrap
+    command -v mmdebstrap >/dev/null || echo mmdebstrap
   fi
   if wanted Dcron.System.Tests; then
     command -v umoci >/dev/null || echo umoci

@@ -7,7 +7,7 @@ mount -t tmpfs -o mode=755 guest "$root"
 echo "Making the guest's disk image, once; log: $vm/image.log"
 exec >"$vm/image.log" 2>&1
 
-debootstrap --variant=minbase --include=systemd-sysv,udev,dbus,kmod,procps,curl,jq,sqlite3,tzdata,initramfs-tools bookworm "$root"
+mmdebstrap --variant=minbase --include=systemd-sysv,udev,dbus,kmod,procps,curl,jq,sqlite3,tzdata,initramfs-tools bookworm "$root"
 # The kernel is unpacked rather than installed, since the guest has no package source and needs few of its modules.
 kernel=$(apt-cache depends linux-image-amd64 | sed -n 's/.*Depends: \(linux-image-.*\)/\1/p')
 (cd "$root/tmp" && apt-get download "$kernel" && dpkg-deb --extract linux-image-*.deb kernel)

@@ -2,7 +2,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Debian;
 
-/// <summary>A new Debian from debootstrap, with the packages in /media: dcron.deb, dcron-cron.deb and connectors.deb.</summary>
+/// <summary>A new, minimal Debian with the packages in /media: dcron.deb, dcron-cron.deb and connectors.deb.</summary>
 internal static class DebianMachine
 {
     private static readonly string[] OfRoot = ["PATH=/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "container=test"];

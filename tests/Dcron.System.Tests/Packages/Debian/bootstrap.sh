@@ -9,7 +9,7 @@ flock 9
 if [[ ! -e $work/debian.tar ]]; then
   (cd "$work" && unshare --mount --pid --fork --mount-proc --kill-child bash -euc '
     mount -t tmpfs -o mode=755 debian root
-    said=$(debootstrap --variant=minbase --include=systemd,cron-daemon-common bookworm "$PWD/root" 2>&1) || { tail <<<"$said" >&2; exit 1; }
+    said=$(mmdebstrap --variant=minbase --include=systemd,cron-daemon-common bookworm "$PWD/root" 2>&1) || { tail <<<"$said" >&2; exit 1; }
     tar -cf debian.part -C root --one-file-system --exclude=./{dev,var/cache/apt,var/lib/apt/lists,usr/share/{doc,locale,man}}/"*" .')
   mv "$work/debian.part" "$work/debian.tar"
 fi
