@@ -95,7 +95,7 @@ internal sealed class Tiers(Report report)
     }
 
     private async Task ChaosAsync() => report.Add(OperatingSystem.IsLinux()
-        ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--jobs", "150", "--seed", ChaosSeed).CountAsync()
+        ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--seed", ChaosSeed).CountAsync()
         : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
 
     // With the options of "./build.sh run", so that neither compiles again what the other has.

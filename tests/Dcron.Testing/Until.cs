@@ -48,5 +48,5 @@ public static class Until
 
     // Short waits end quickly. Long waits and expensive reads leave the processors to what is being tested.
     private static TimeSpan PauseAfter(TimeSpan waited, TimeSpan readTook) =>
-        TimeSpan.FromMilliseconds(Math.Clamp(Math.Max(Math.Min(waited.TotalMilliseconds / 5, 100), readTook.TotalMilliseconds), 5, 250));
+        TimeSpan.FromMilliseconds(Math.Clamp(Math.Max(waited.TotalMilliseconds / 5, readTook.TotalMilliseconds), 5, 250));
 }
