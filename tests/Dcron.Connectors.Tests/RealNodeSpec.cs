@@ -2,18 +2,18 @@ using System.Net.Http.Json;
 using System.Reflection;
 using System.Text.Json.Nodes;
 using Dcron.Connectors.Tests.Servers;
+using Dcron.Testing.Processes;
 
 namespace Dcron.Connectors.Tests;
 
-public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit, KafkaCluster kafka) : IDisposable
+public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit, KafkaCluster kafka) : IAsyncLifetime
 {
-    private readonly ServerFolder node = new();
-    private readonly HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{Ports.Free()}"), Timeout = Patience };
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-connectors-").FullName;
+    private TestNode node = null!;
 
     [Fact]
     public async Task Finds_the_folder_by_its_setting_and_runs_the_jobs_of_Dkron()
     {
-        await StartAsync();
         var service = grpc.Url["http://".Length..];
 
         var answer = await RunAsync("grpc", new() { ["url"] = $"{service}/Echo", ["body"] = """{"iban": "of Dkron"}""", ["timeout"] = "300" });
@@ -42,25 +42,24 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
         Assert.DoesNotContain(Attempt.Password, Uri.UnescapeDataString(node.Log), StringComparison.Ordinal);
     }
 
-    public void Dispose()
+    public async ValueTask InitializeAsync()
     {
-        http.Dispose();
-        node.Dispose();
+        var program = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null ? Path.Combine(OutputOf("Dcron.Node"), "dcrond.dll") : TestNode.Program;
+        var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{FreePorts.Next()}") };
+        node = new TestNode("connectors", http, new Command(
+            "dotnet", program, $"--set=dcron.executor.connectors={OutputOf("Dcron.Connectors")}", $"--set=dcron.data-dir={folder}",
+            $"--set=dcron.http.port={http.BaseAddress.Port}", $"--set=akka.remote.dot-netty.tcp.port={FreePorts.Next()}"));
+        await node.UntilReadyAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        Directory.Delete(folder, recursive: true);
     }
 
     private static string OutputOf(string project) => typeof(RealNodeSpec).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
         .Single(one => one.Key == "Output").Value!.Replace("/PROJECT/", $"/{project}/", StringComparison.Ordinal);
-
-    private async Task StartAsync()
-    {
-        var folder = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { } published ? Path.Combine(published, "dcrond") : OutputOf("Dcron.Node");
-        node.Start("dotnet",
-        [
-            Path.Combine(folder, "dcrond.dll"), $"--set=dcron.executor.connectors={OutputOf("Dcron.Connectors")}", $"--set=dcron.data-dir={node.Root}",
-            $"--set=dcron.http.port={http.BaseAddress!.Port}", $"--set=akka.remote.dot-netty.tcp.port={Ports.Free()}",
-        ]);
-        await node.SaysAsync("is ready");
-    }
 
     /// <returns>The output, as Dkron's API shows it.</returns>
     private async Task<string> RunAsync(string executor, JsonObject config, bool succeeds = true)
@@ -78,14 +77,14 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
     private Task PostAsync(string path, object body) => Attempt.UntilAsync(
         async () =>
         {
-            using var answer = await http.PostAsJsonAsync(path, body);
+            using var answer = await node.Http.PostAsJsonAsync(path, body);
             return answer.IsSuccessStatusCode;
         },
         () => $"{path}\n{node.Log}");
 
     private async Task<JsonNode?> EndedAsync(string name)
     {
-        using var answer = await http.GetAsync($"/v1/jobs/{name}/executions");
+        using var answer = await node.Http.GetAsync($"/v1/jobs/{name}/executions");
         var all = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonArray>() : null;
         return all?.FirstOrDefault(one => one!["finished_at"]!.ToString() is not ['0', ..] && one["output"]?.ToString() is { Length: > 0 });
     }

@@ -14,24 +14,32 @@ public sealed class TestNode : IAsyncDisposable
     /// <summary>The product's default, for specs whose subject is failure detection.</summary>
     public const string DetectsPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
 
-    private readonly string[] command;
-    private readonly IReadOnlyDictionary<string, string> environment;
+    private readonly Command command;
     private RunningCommand process;
     private string earlierLog = "";
 
-    private TestNode(string name, int port, int httpPort, IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> environment)
-        : this(name, new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") }, ["dotnet", Program, .. arguments], environment) => Port = port;
-
-    private TestNode(string name, HttpClient http, string[] command, IReadOnlyDictionary<string, string> environment)
+    /// <summary>Starts this command, which may be another release or build of dcrond. The static methods start the one under test.</summary>
+    public TestNode(string name, HttpClient http, Command command)
     {
-        (Name, Http, this.command, this.environment) = (name, http, command, environment);
+        Dictionary<string, string?> variables = new()
+        {
+            // Jobs have the variables of their node, and these are about the tests.
+            ["DCRON_PUBLISHED"] = null,
+            ["DCRON_PACKED"] = null,
+            ["DCRON_TEST_CACHE"] = null,
+            [TestShims.Variable] = Shims.Value,
+            // The browser's console then shows errors of the web UI in full.
+            ["ASPNETCORE_DETAILEDERRORS"] = "true",
+        };
+        foreach (var (key, value) in command.Variables) variables[key] = value;
+        (Name, Http, this.command) = (name, http, command with { Variables = variables });
         Http.Timeout = TimeSpan.FromSeconds(90);
-        process = Launch();
+        process = this.command.Start();
     }
 
     public string Name { get; }
 
-    public int Port { get; }
+    public int Port { get; private init; }
 
     public HttpClient Http { get; }
 
@@ -60,18 +68,18 @@ public sealed class TestNode : IAsyncDisposable
             "dcron.log.format=text", ToleratesPauses,
         ];
         string[] arguments = [.. configs.SelectMany(c => new[] { "--config", c }), .. own.Concat(settings).SelectMany(s => new[] { "--set", s })];
-        return new TestNode(name, port, httpPort, arguments, environment);
+        var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") };
+        return new TestNode(name, http, CommandOf(["dotnet", Program, .. arguments], environment)) { Port = port };
     }
 
     /// <summary>By the node.conf that init or join has written, at whatever address that says.</summary>
     /// <param name="before">A command that runs the one behind it.</param>
-    public static TestNode StartAsSetUp(string name, string dataDir, HttpClient http, params string[] before) => new(
-        name, http, [.. before, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"],
-        new Dictionary<string, string>());
+    public static TestNode StartAsSetUp(string name, string dataDir, HttpClient http, params string[] before) =>
+        new(name, http, CommandOf([.. before, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"]));
 
     /// <summary>With these arguments and no others.</summary>
     public static TestNode StartWith(string name, HttpClient http, string[] arguments, IReadOnlyDictionary<string, string> environment) =>
-        new(name, http, ["dotnet", Program, .. arguments], environment);
+        new(name, http, CommandOf(["dotnet", Program, .. arguments], environment));
 
     public static string Program => Path.Combine(Published, "dcrond.dll");
 
@@ -87,6 +95,9 @@ public sealed class TestNode : IAsyncDisposable
         return answer.IsSuccessStatusCode;
     }, () => Log);
 
+    /// <summary>Waits until the current process has logged this text, and fails as soon as it has ended without it.</summary>
+    public Task UntilLoggedAsync(string text) => process.SaysAsync(text);
+
     public Task UntilAnswersAsync(string path, string text) =>
         Until.SeenAsync($"{path} of {Name} contains {text}", () => Http.GetStringAsync(path), answer => answer.Contains(text, StringComparison.Ordinal));
 
@@ -96,14 +107,14 @@ public sealed class TestNode : IAsyncDisposable
     /// <param name="name">Such as <c>STOP</c>.</param>
     public Task SignalAsync(string name) => process.SignalAsync(name);
 
-    /// <summary>SIGTERM; returns the exit code.</summary>
-    public async Task<int> TerminateAsync() => (await process.StopAsync()).ExitCode;
+    /// <summary>Sends the signal, and returns the exit code.</summary>
+    public async Task<int> TerminateAsync(string signal = "TERM") => (await process.StopAsync(signal)).ExitCode;
 
     /// <summary>Waits until it exits by itself.</summary>
     public async Task<int> ExitCodeAsync() => (await process.EndAsync()).ExitCode;
 
     /// <summary>Starts it anew with the same settings.</summary>
-    public void Restart() => (earlierLog, process) = (Log, Launch());
+    public void Restart() => (earlierLog, process) = (Log, command.Start());
 
     public async Task<JsonElement> GetAsync(string path)
     {
@@ -139,19 +150,9 @@ public sealed class TestNode : IAsyncDisposable
         }
     }
 
-    private RunningCommand Launch()
+    private static Command CommandOf(string[] line, IReadOnlyDictionary<string, string>? environment = null) => new(line[0], line[1..])
     {
-        Dictionary<string, string?> variables = new()
-        {
-            // Jobs have the variables of their node, and these are about the tests.
-            ["DCRON_PUBLISHED"] = null,
-            ["DCRON_PACKED"] = null,
-            ["DCRON_TEST_CACHE"] = null,
-            [TestShims.Variable] = Shims.Value,
-            // What goes wrong in the web UI, the browser's console then tells in full.
-            ["ASPNETCORE_DETAILEDERRORS"] = "true",
-        };
-        foreach (var (name, value) in environment) variables[name] = value;
-        return new Command(command[0], command[1..]) { Folder = Environment.CurrentDirectory, Variables = variables }.Start();
-    }
+        Folder = Environment.CurrentDirectory,
+        Variables = environment?.ToDictionary(variable => variable.Key, string? (variable) => variable.Value) ?? [],
+    };
 }

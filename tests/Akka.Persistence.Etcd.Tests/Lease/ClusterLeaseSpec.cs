@@ -63,10 +63,10 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         Assert.Equal(0, life.Running);
 
         Assert.True(await intruder.Release());
-        await UntilAsync("the singleton runs", () => life.Running == 1);
+        await Until.TrueAsync("the singleton runs", () => life.Running == 1);
 
         await DeleteLeaseAsync(node, "lease-test-singleton-akka://lease-test/user/manager");
-        await UntilAsync("the singleton was stopped and runs again", () => life is { Started: >= 2, Running: 1 });
+        await Until.TrueAsync("the singleton was stopped and runs again", () => life is { Started: >= 2, Running: 1 });
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     {
         var (first, second) = await PairAsync();
         await first.Terminate();
-        await UntilAsync("the survivor has removed the dead node", () => Akka.Cluster.Cluster.Get(second).State.Members.Count == 1);
+        await Until.TrueAsync("the survivor has removed the dead node", () => Akka.Cluster.Cluster.Get(second).State.Members.Count == 1);
         Assert.False(Akka.Cluster.Cluster.Get(second).IsTerminated);
     }
 
@@ -84,14 +84,15 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         var (first, second) = await PairAsync();
         Assert.True(await Lease(second, "lease-test-akka-sbr", "the other side").Acquire());
         await first.Terminate();
-        await UntilAsync("the survivor has ended", () => Akka.Cluster.Cluster.Get(second).IsTerminated);
+        await Until.TrueAsync("the survivor has ended", () => Akka.Cluster.Cluster.Get(second).IsTerminated);
     }
 
     private async Task<(ActorSystem LowestAddress, ActorSystem Other)> PairAsync()
     {
         var seed = await JoinAsync();
         var joiner = await JoinAsync(seed);
-        await UntilAsync("both are up", () => nodes.TrueForAll(n => Akka.Cluster.Cluster.Get(n).State.Members.Count(m => m.Status == MemberStatus.Up) == 2));
+        await Until.TrueAsync(
+            "both are up", () => nodes.TrueForAll(n => Akka.Cluster.Cluster.Get(n).State.Members.Count(m => m.Status == MemberStatus.Up) == 2));
         return Akka.Cluster.Cluster.Get(seed).SelfAddress.Port < Akka.Cluster.Cluster.Get(joiner).SelfAddress.Port ? (seed, joiner) : (joiner, seed);
     }
 
@@ -101,7 +102,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         nodes.Add(node);
         var cluster = Akka.Cluster.Cluster.Get(node);
         cluster.Join(Akka.Cluster.Cluster.Get(seed ?? node).SelfAddress);
-        await UntilAsync("the node is up", () => cluster.SelfMember.Status == MemberStatus.Up);
+        await Until.TrueAsync("the node is up", () => cluster.SelfMember.Status == MemberStatus.Up);
         return node;
     }
 
@@ -112,16 +113,6 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         var own = EtcdPersistence.Get(node);
         var request = new Etcdserverpb.DeleteRangeRequest { Key = own.Keys.Lease(name) };
         return own.Connection.CallAsync("Delete", (e, o) => e.Kv.DeleteRangeAsync(request, o));
-    }
-
-    private static async Task UntilAsync(string phase, Func<bool> condition)
-    {
-        using var patience = new CancellationTokenSource(Patience, TimeProvider.System);
-        while (!condition())
-        {
-            if (patience.IsCancellationRequested) Assert.Fail($"After {Patience.TotalSeconds} s not yet: {phase}");
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
-        }
     }
 
     private sealed class Life

@@ -10,9 +10,9 @@ public sealed class RabbitMqServer : IAsyncLifetime
 {
     private readonly ServerFolder folder = new();
 
-    public string Address { get; } = $"127.0.0.1:{Ports.Free()}";
+    public string Address { get; } = $"127.0.0.1:{FreePorts.Next()}";
 
-    public string TlsAddress { get; } = $"127.0.0.1:{Ports.Free()}";
+    public string TlsAddress { get; } = $"127.0.0.1:{FreePorts.Next()}";
 
     public string CaFile => folder.Certificate;
 
@@ -20,7 +20,7 @@ public sealed class RabbitMqServer : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var epmd = Ports.Free().ToString();
+        var epmd = FreePorts.Next().ToString();
         folder.Start("epmd", ["-d", "-address", "127.0.0.1", "-port", epmd]);
         await folder.SaysAsync("epmd running");
         // In Erlang's terms, which spares it the translation of the other format.

@@ -1,4 +1,3 @@
-using System.Text;
 using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
@@ -25,10 +24,10 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     };
 
     private readonly Scratch scratch = new();
-    private readonly TestShims shims = new();
-    private readonly StringBuilder earlier = new();
     private readonly int port = FreePorts.Next();
-    private RunningCommand? running;
+
+    // One for each start. They are disposed only at the end, because their shims outlive them.
+    private readonly List<TestNode> nodes = [];
 
     public string Name => name;
 
@@ -44,7 +43,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     /// <summary>The folder of the release that was started last.</summary>
     public string? Release { get; private set; }
 
-    public string Log => $"{earlier}{running?.Said}";
+    public string Log => string.Concat(nodes.Select(node => node.Log));
 
     public static Task<string> TodayAsync() => Packed.LayoutAsync("linux-x64");
 
@@ -70,18 +69,16 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public Task StartAsync(string release, params string[] settings)
     {
-        (Release, running) = (release, Node(release, settings).Start());
-        return running.SaysAsync("dcron is ready");
+        Release = release;
+        nodes.Add(new TestNode(name, new HttpClient(), Node(release, settings)));
+        return nodes[^1].UntilLoggedAsync("dcron is ready");
     }
 
     /// <param name="signal"><c>USR2</c> leaves the running commands to the next process.</param>
     public async Task StopAsync(string signal = "TERM")
     {
-        var ended = await running!.StopAsync(signal);
-        Assert.True(ended.ExitCode == 0, $"{name} ended with {ended.ExitCode}");
-        earlier.Append(ended.Said);
-        await running.DisposeAsync();
-        running = null;
+        var exitCode = await nodes[^1].TerminateAsync(signal);
+        Assert.True(exitCode == 0, $"{name} ended with {exitCode}");
     }
 
     public async Task<Ended> DcronAsync(params string[] arguments)
@@ -108,8 +105,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         TestContext.Current.TestOutputHelper?.WriteLine($"---- {name}\n{Log}");
-        if (running is not null) await running.DisposeAsync();
-        await shims.DisposeAsync();
+        foreach (var node in Enumerable.Reverse(nodes)) await node.DisposeAsync();
         scratch.Dispose();
     }
 
@@ -117,6 +113,6 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     private Command Dcrond(string release, string[] arguments, string[] settings) =>
         new(Path.Combine(release, "dcrond"), [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })])
         {
-            Variables = new(Thrifty) { ["XDG_CONFIG_HOME"] = Data, [TestShims.Variable] = shims.Value },
+            Variables = new(Thrifty) { ["XDG_CONFIG_HOME"] = Data },
         };
 }

@@ -1,71 +1,34 @@
-using Dcron.Testing.Processes;
+using System.Text.Json;
+using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
 /// <summary>An empty store on loopback, and how a node is pointed at it.</summary>
-internal sealed class Store : IAsyncDisposable
+/// <param name="Settings">As for <c>--set</c>.</param>
+internal sealed record Store(string Config, string[] Settings, IAsyncDisposable? Server) : IAsyncDisposable
 {
-    public const string Sqlite = "single", Etcd = "etcd", PostgreSql = "postgresql";
+    public const string Sqlite = "single.conf", Etcd = "etcd.conf", PostgreSql = "postgresql.conf";
 
-    private readonly Scratch scratch = new();
-    private readonly int port = FreePorts.Next();
-    private readonly string kind;
-    private RunningCommand? server;
+    private static readonly string[] PatientWithEtcd =
+    [
+        "akka.persistence.etcd.deadline=25s", "akka.persistence.etcd.attempt-timeout=20s",
+        "akka.persistence.etcd.connect-timeout=15s", "akka.persistence.etcd.keep-alive-timeout=20s",
+    ];
 
-    private Store(string kind) => this.kind = kind;
-
-    public string Config => $"{kind}.conf";
-
-    public string[] Settings => kind switch
+    public static async Task<Store> StartAsync(string config)
     {
-        Etcd =>
-        [
-            $"akka.persistence.etcd.endpoints=http://127.0.0.1:{port}", "akka.persistence.etcd.deadline=25s", "akka.persistence.etcd.attempt-timeout=20s",
-            "akka.persistence.etcd.connect-timeout=15s", "akka.persistence.etcd.keep-alive-timeout=20s",
-        ],
-        PostgreSql => [$"dcron.postgresql.connection-string=Host=127.0.0.1;Port={port};Database=postgres;Username=dcron;Timeout=60"],
-        _ => [],
-    };
-
-    public static async Task<Store> StartAsync(string kind)
-    {
-        var store = new Store(kind);
-        if (kind == Etcd) await store.StartEtcdAsync();
-        if (kind == PostgreSql) await store.StartPostgreSqlAsync();
-        return store;
+        switch (config)
+        {
+            case Etcd:
+                var etcd = await EtcdServers.StartAsync(1);
+                return new(config, [etcd.EndpointsSetting, .. PatientWithEtcd], etcd);
+            case PostgreSql:
+                var postgres = await PostgresServer.StartAsync();
+                return new(config, [$"dcron.postgresql.connection-string={JsonSerializer.Serialize(postgres.ConnectionString())}"], postgres);
+            default:
+                return new(config, [], null);
+        }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        // Killed, PostgreSQL would leave its shared memory behind.
-        if (kind == PostgreSql) await server!.StopAsync("QUIT");
-        if (server is not null) await server.DisposeAsync();
-        scratch.Dispose();
-    }
-
-    private Task StartEtcdAsync()
-    {
-        var (clients, peers) = ($"http://127.0.0.1:{port}", $"http://127.0.0.1:{FreePorts.Next()}");
-        server = new Command(
-            "etcd", "--data-dir", scratch.Folder, "--listen-client-urls", clients, "--advertise-client-urls", clients,
-            "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers, "--initial-cluster", $"default={peers}").Start();
-        return server.SaysAsync("ready to serve client requests");
-    }
-
-    private async Task StartPostgreSqlAsync()
-    {
-        if (Environment.IsPrivilegedProcess) await new Command("chown", "nobody", scratch.Folder).OutputAsync();
-        await OfPostgreSql("initdb", "-U", "dcron", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync").OutputAsync();
-        server = OfPostgreSql("postgres", "-p", $"{port}", "-h", "127.0.0.1", "-k", "", "-c", "fsync=off").Start();
-        await server.SaysAsync("ready to accept connections");
-    }
-
-    // It refuses to run as root, and Debian keeps it off the PATH.
-    private Command OfPostgreSql(string program, params string[] arguments)
-    {
-        const string debian = "/usr/lib/postgresql";
-        string[] account = Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"] : [];
-        var path = Directory.Exists(debian) ? Path.Combine(Directory.GetDirectories(debian).Max()!, "bin", program) : program;
-        return new Command("env", [.. account, path, "-D", scratch.Folder, .. arguments]) { Folder = "/" };
-    }
+    public ValueTask DisposeAsync() => Server?.DisposeAsync() ?? ValueTask.CompletedTask;
 }
