@@ -45,14 +45,15 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
         await PutAsync(scheduler, Job("frequent", "* * * * * *"));
         await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > 0), "it runs");
 
+        // The clock stands still until the armed attempts are revoked. Otherwise they could become due first.
         Reloaded.Limits.Set(new SlotLimits(1, []));
-        await UntilAsync(scheduler, async () => (await LimitsAsync(scheduler)) is [{ Waiting: > 0 } limit] && limit.Taken == Runner.Count, "it waits");
-        var started = Runner.Count;
+        var started = Assert.Single(await Until.SeenAsync(
+            "only what runs takes a slot", () => LimitsAsync(scheduler), limits => limits is [var limit] && limit.Taken == Runner.Count)).Taken;
+        await UntilAsync(scheduler, async () => await LimitsAsync(scheduler) is [{ Waiting: > 0 }], "it waits");
         await StopAsync(scheduler);
         scheduler = StartScheduler();
         await PassAsync(scheduler, TimeSpan.FromSeconds(5));
 
-        Assert.InRange(started, 1, 2);
         Assert.Equal((started, 1), (Runner.Count, Assert.Single(await LimitsAsync(scheduler)).Max));
     }
 
