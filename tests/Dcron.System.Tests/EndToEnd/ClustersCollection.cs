@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Specs with several node processes run one after the other, beside the cheaper specs.</summary>
+/// <summary>Most specs with several node processes run one after the other. The longest run beside them, so that this queue does not end last.</summary>
 [CollectionDefinition(Name)]
 public sealed class ClustersCollection
 {
