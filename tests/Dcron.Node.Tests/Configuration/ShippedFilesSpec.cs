@@ -1,4 +1,5 @@
 using System.Collections;
+using Dcron.Actors.Primitives;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 
@@ -40,10 +41,12 @@ public sealed class ShippedFilesSpec
     }
 
     [Fact]
-    public void Have_the_dispatcher_of_the_cluster_that_akka_is_told_to_use()
+    public void Give_heartbeats_dedicated_threads()
     {
         var hocon = NodeConfig.Load([], [], new Hashtable()).Hocon;
 
-        Assert.Equal("ForkJoinDispatcher", hocon.GetConfig(hocon.GetString("akka.cluster.use-dispatcher")).GetString("type"));
+        Assert.All(
+            [hocon.GetString("akka.cluster.use-dispatcher"), Dispatcher],
+            dispatcher => Assert.Equal(typeof(DedicatedThreads), Type.GetType(hocon.GetString($"{dispatcher}.executor"))));
     }
 }

@@ -1,0 +1,58 @@
+using Akka.Configuration;
+using Akka.Dispatch;
+
+namespace Dcron.Actors.Primitives;
+
+/// <summary>
+/// The executor of the dispatchers that carry heartbeats. Its threads sleep as soon as they have no work. Those of Akka's fork-join executor
+/// first yield the processor fifty times, which was half of the CPU time of an idle cluster node.
+/// </summary>
+internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+{
+    public override ExecutorService Produce(string id) => new Pool(id, Config.GetInt("dedicated-thread-pool.thread-count", 1));
+
+    private sealed class Pool : ExecutorService
+    {
+        private readonly Queue<IRunnable> waiting = new();
+        private bool isShutDown;
+
+        public Pool(string id, int threads)
+            : base(id)
+        {
+            for (var i = 0; i < threads; i++) new Thread(Work) { IsBackground = true, Name = id }.UnsafeStart();
+        }
+
+        public override void Execute(IRunnable run)
+        {
+            lock (waiting)
+            {
+                if (isShutDown) throw new RejectedExecutionException($"The dispatcher {Id} has shut down.");
+                waiting.Enqueue(run);
+                Monitor.Pulse(waiting);
+            }
+        }
+
+        public override void Shutdown()
+        {
+            lock (waiting)
+            {
+                isShutDown = true;
+                Monitor.PulseAll(waiting);
+            }
+        }
+
+        private void Work()
+        {
+            while (Next() is { } run) run.Run();
+        }
+
+        private IRunnable? Next()
+        {
+            lock (waiting)
+            {
+                while (waiting.Count == 0 && !isShutDown) Monitor.Wait(waiting);
+                return waiting.TryDequeue(out var run) ? run : null;
+            }
+        }
+    }
+}
