@@ -25,7 +25,8 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
 
         for (var i = 0; i < 5; i++)
         {
-            await TimeAsync("the list, until its rows are there", () => page.Page.GotoAsync("jobs", new() { WaitUntil = WaitUntilState.Commit }), "mass-00000");
+            await TimeAsync(
+                "the list, until its rows are there", () => page.Page.GotoAsync(page.UrlOf("jobs"), new() { WaitUntil = WaitUntilState.Commit }), "mass-00000");
             await TimeAsync("from then until it answers to clicks", page.UntilLiveAsync, "mass-00000");
             await TimeAsync("a search", () => page.Page.GetByLabel("Search by name").FillAsync("mass-1777"), "mass-17779");
             await TimeAsync("an empty page, until it answers to clicks", () => page.GoAsync("not-found"), "There is no page at this URL");

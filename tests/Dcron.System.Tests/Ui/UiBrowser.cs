@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
@@ -6,10 +7,16 @@ namespace Dcron.SystemTests.Ui;
 public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsyncDisposable
 {
     private static readonly string[] Arguments =
-        ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
+    [
+        "--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run",
+        "--process-per-site",
+    ];
 
     // The first draws the same pages without a window around each.
     private static readonly string[] Programs = ["chromium-headless-shell", "chromium"];
+
+    // A used context has cached the UI's files, and its process has compiled the scripts.
+    private readonly ConcurrentStack<IBrowserContext> unused = new();
 
     public static async Task<UiBrowser> StartAsync(params IEnumerable<string> arguments)
     {
@@ -23,23 +30,35 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     /// <param name="log">The node's, for when the page complains.</param>
     public async Task<UiPage> OpenAsync(string node, Func<string> log, int width = 1440, bool dark = false)
     {
-        var context = await browser.NewContextAsync(new BrowserNewContextOptions
-        {
-            BaseURL = node,
-            ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light,
-            TimezoneId = "Europe/Berlin",
-            ViewportSize = new ViewportSize { Width = width, Height = width < 600 ? 844 : 900 },
-        });
-        context.SetDefaultTimeout((float)Patience.TotalMilliseconds);
-        await context.AddInitScriptAsync(UiPage.RecordMouseEvents);
-        await context.AddInitScriptAsync(UiPage.DisableTransitions);
-        return new UiPage(context, await context.NewPageAsync(), log);
+        var context = unused.TryPop(out var used) ? used : await NewContextAsync(node);
+        var page = await context.NewPageAsync();
+        await page.SetViewportSizeAsync(width, width < 600 ? 844 : 900);
+        await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
+        return new UiPage(page, new Uri(node), log, () => ReleaseAsync(context));
     }
 
     public async ValueTask DisposeAsync()
     {
         await browser.DisposeAsync();
         playwright.Dispose();
+    }
+
+    private async Task<IBrowserContext> NewContextAsync(string node)
+    {
+        var context = await browser.NewContextAsync(new BrowserNewContextOptions { TimezoneId = "Europe/Berlin" });
+        context.SetDefaultTimeout((float)Patience.TotalMilliseconds);
+        await context.AddInitScriptAsync(UiPage.RecordMouseEvents);
+        await context.AddInitScriptAsync(UiPage.DisableTransitions);
+        // This first page keeps the process alive between tests.
+        await (await context.NewPageAsync()).GotoAsync(new Uri(new Uri(node), "health/live").ToString());
+        return context;
+    }
+
+    private async Task ReleaseAsync(IBrowserContext context)
+    {
+        foreach (var page in context.Pages.Skip(1).ToList()) await page.CloseAsync();
+        await context.ClearCookiesAsync();
+        unused.Push(context);
     }
 
     private static string Chromium() =>

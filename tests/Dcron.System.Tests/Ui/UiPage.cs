@@ -30,13 +30,14 @@ public sealed class UiPage : IAsyncDisposable
     // Nobody looks at the screenshots of CI.
     private static readonly bool TakesScreenshots = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null;
 
-    private readonly IBrowserContext context;
+    private readonly Uri node;
+    private readonly Func<Task> close;
     private readonly Func<string> log;
     private readonly List<string> complaints = [];
 
-    internal UiPage(IBrowserContext context, IPage page, Func<string> log)
+    internal UiPage(IPage page, Uri node, Func<string> log, Func<Task> close)
     {
-        (this.context, Page, this.log) = (context, page, log);
+        (Page, this.node, this.log, this.close) = (page, node, log, close);
         page.Console += (_, message) =>
         {
             if (message.Type == "error") Note(message.Text);
@@ -66,10 +67,12 @@ public sealed class UiPage : IAsyncDisposable
 
     public Task UntilSaysAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text);
 
+    public string UrlOf(string address) => new Uri(node, address).AbsoluteUri;
+
     /// <summary>Goes there, and waits until the page answers to clicks.</summary>
     public async Task GoAsync(string address)
     {
-        await Page.GotoAsync(address);
+        await Page.GotoAsync(UrlOf(address));
         await UntilLiveAsync();
     }
 
@@ -198,12 +201,15 @@ public sealed class UiPage : IAsyncDisposable
               const line = element => { const s = getComputedStyle(element); return s.outlineStyle === 'none' ? '' : s.outlineWidth + s.outlineColor; };
               const frame = element => { const s = getComputedStyle(element); return line(element) + s.borderTopWidth + s.borderTopColor; };
               const around = field => [field.parentElement, field.parentElement.parentElement].flatMap(e => [e, ...e.children]).filter(e => e !== field).map(frame).join();
-              return [...document.querySelectorAll('a[href], button, input, select, textarea, [tabindex]')]
-                .filter(e => e.tabIndex >= 0 && !e.disabled && e.checkVisibility())
+              // Elements that differ in no tag or class from the root down have the same style, so one of them stands for all.
+              const kindOf = e => e ? `${kindOf(e.parentElement)}>${e.tagName}.${e.getAttribute('class')}.${e.getAttribute('type')}` : '';
+              const focusable = [...document.querySelectorAll('a[href], button, input, select, textarea, [tabindex]')]
+                .filter(e => e.tabIndex >= 0 && !e.disabled && e.checkVisibility());
+              return [...new Map(focusable.map(e => [kindOf(e), e])).values()]
                 .filter(e => {
                   document.activeElement.blur();
                   const before = around(e);
-                  e.focus();
+                  e.focus({ preventScroll: true });
                   return document.activeElement === e && (getComputedStyle(e).opacity === '0' || !line(e)) && (e.matches('a, button') || around(e) === before);
                 })
                 .map(e => e.outerHTML.slice(0, 200));
@@ -216,7 +222,7 @@ public sealed class UiPage : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await WriteEvidenceAsync();
-        await context.DisposeAsync();
+        await close();
         string[] said;
         lock (complaints) said = [.. complaints.Where(complaint => !complaint.Contains(OfAnElementThatIsGone, StringComparison.Ordinal))];
         Assert.True(MayComplain || said.Length == 0, $"The browser's console: {string.Join("\n", said)}\n{log()}");

@@ -12,7 +12,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     public async Task An_administrator_comes_by_the_provider_sees_to_tokens_and_nodes_finds_it_in_the_audit_and_signs_out()
     {
         await using var page = await cluster.OpenAsync();
-        await page.Page.GotoAsync("tokens");
+        await page.Page.GotoAsync(page.UrlOf("tokens"));
         // The first visit is loaded once more, in the zone of the browser.
         await Expect(page.Page.Locator("html")).ToHaveAttributeAsync("data-zone", "Europe/Berlin");
         await LookAsync(page, "sign-in");
