@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 
 namespace Dcron.Suite;
 
@@ -14,13 +13,12 @@ internal sealed class Report
     public async Task<bool> StageAsync(string name, params Func<Task>[] lanes)
     {
         Console.WriteLine($"== {name}");
-        var (since, before) = (TimeProvider.System.GetTimestamp(), CpuTicks());
+        var (since, before) = (TimeProvider.System.GetTimestamp(), CpuTicks.Read());
         await Task.WhenAll(lanes.Select(lane => lane()));
-        var (seconds, after) = (TimeProvider.System.GetElapsedTime(since).TotalSeconds, CpuTicks());
+        var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
 
         // A stage with little CPU use waits; one with much computes.
-        var all = after.All - before.All;
-        var cpu = all > 0 ? $", {100 * (after.Busy - before.Busy) / all,3} % CPU" : "";
+        var cpu = before.BusyPercentSince() is { } busy ? $", {busy,3} % CPU" : "";
         stages.Add($"{seconds,6:0} s{cpu}: {name}");
         return results.All(result => result.Failed == 0);
     }
@@ -56,15 +54,5 @@ internal sealed class Report
     private static void Section(string title, IEnumerable<string> lines)
     {
         if (lines.ToList() is { Count: > 0 } all) Console.WriteLine($"{title}:\n{string.Join('\n', all)}");
-    }
-
-    /// <summary>Of the whole machine, because nodes and servers outlive their parents. Zero outside Linux.</summary>
-    private static (long Busy, long All) CpuTicks()
-    {
-        if (!OperatingSystem.IsLinux()) return (0, 0);
-        var columns = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var ticks = columns[1..9].Select(column => long.Parse(column, CultureInfo.InvariantCulture)).ToList();
-        var (idle, waitingForDisk) = (ticks[3], ticks[4]);
-        return (ticks.Sum() - idle - waitingForDisk, ticks.Sum());
     }
 }

@@ -81,7 +81,7 @@ internal sealed class Tiers(Report report)
             await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
             report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
         });
-        await report.StageAsync("Chaos and unit tests", ChaosAsync, () => InTurnAsync(QuickProjects));
+        await report.StageAsync("Chaos and unit tests", () => TwoAtATimeAsync(QuickProjects, [], first: ChaosAsync));
         await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
     }
 
@@ -123,10 +123,17 @@ internal sealed class Tiers(Report report)
         foreach (var project in projects) report.Add(await project.RunAsync(filter));
     }
 
-    private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, params string[] filter)
+    /// <param name="first">Occupies one of the two places until it ends.</param>
+    private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, string[] filter, Func<Task>? first = null)
     {
         var waiting = new ConcurrentQueue<TestProject>(projects);
-        return Task.WhenAll(InTurnAsync(Take(), filter), InTurnAsync(Take(), filter));
+        return Task.WhenAll(LaneAsync(first), LaneAsync(null));
+
+        async Task LaneAsync(Func<Task>? before)
+        {
+            if (before is not null) await before();
+            await InTurnAsync(Take(), filter);
+        }
 
         IEnumerable<TestProject> Take()
         {

@@ -1,8 +1,13 @@
+using System.Reflection;
+using Dcron.Suite;
 using Dcron.SystemTests;
 using Dcron.SystemTests.Access;
+using Dcron.SystemTests.Adoption;
 using Dcron.SystemTests.Alerts;
 using Dcron.SystemTests.Channels;
+using Dcron.SystemTests.Containers;
 using Dcron.SystemTests.EndToEnd;
+using Dcron.SystemTests.Manual;
 using Dcron.SystemTests.Network;
 using Dcron.SystemTests.SignIn;
 using Dcron.SystemTests.Storage.Managed;
@@ -11,23 +16,67 @@ using Dcron.SystemTests.Ui;
 using Xunit.Sdk;
 using Xunit.v3;
 
-// Four at once keep two cores busy. More cost more CPU time in total, because slower specs keep their nodes and frequent jobs running for longer.
-[assembly: CollectionBehavior(MaxParallelThreads = 4)]
-[assembly: TestCollectionOrderer(typeof(SideBySide))]
+[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: TestFramework(typeof(SideBySide))]
 
 namespace Dcron.SystemTests;
 
-/// <summary>Starts the longest collections and specs first, so that none of them runs alone at the end.</summary>
-public sealed class SideBySide : ITestCollectionOrderer
+/// <summary>
+/// Runs the collections in a fixed order, and up to twice as many as usual while the processors have time to spare. xunit's own runner keeps no
+/// order. A fixed number either leaves the processors idle while specs wait, or slows every spec, whose nodes then cost CPU time for longer.
+/// </summary>
+public sealed class SideBySide : XunitTestFramework
 {
+    private const int BusyPercent = 80;
+
+    private static readonly TimeSpan Sample = TimeSpan.FromSeconds(1.5);
+
+    // These start first, so that none of them runs alone at the end.
     private static readonly string[] Longest =
     [
-        ClustersCollection.Name, UiCollection.Name, nameof(StoredDataSpec), nameof(IncidentSpec), nameof(ThreeMachinesSpec), AskingCollection.Name,
-        nameof(HistoryGrowthSpec), nameof(DisasterRecoverySpec), nameof(RestartSpec), nameof(ManagedChannelsSpec), nameof(StoreMembersSpec),
-        nameof(JobAlertsSpec), ClosedCluster.Name,
+        ClustersCollection.Name, UiCollection.Name, nameof(StoredDataSpec), nameof(HistoryGrowthSpec), nameof(JobAlertsSpec), nameof(DisasterRecoverySpec),
+        nameof(IncidentSpec), nameof(ToldOnceSpec), nameof(LateReturnSpec), nameof(ThreeMachinesSpec), nameof(JobHealthSpec), nameof(StoreMembersSpec),
+        nameof(PodsSpec), nameof(FullDiskCrontabSpec), nameof(ManagedChannelsSpec), nameof(RestartSpec), nameof(StartPagesSpec), nameof(ClockSpec),
+        nameof(SingleNodeAdoptionSpec), nameof(StallSpec), AskingCollection.Name, nameof(StoredFolderSpec), ClosedCluster.Name,
     ];
 
-    public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
-        where TTestCollection : ITestCollection =>
-        [.. testCollections.OrderBy(collection => Longest.TakeWhile(name => !collection.TestCollectionDisplayName.Contains(name)).Count())];
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly));
+
+    private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
+    {
+        public override async ValueTask RunTestCases(
+            IReadOnlyCollection<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions,
+            CancellationToken cancellationToken) =>
+            await new Runner().Run(TestAssembly, testCases, executionMessageSink, executionOptions, cancellationToken);
+    }
+
+    private sealed class Runner : XunitTestAssemblyRunner
+    {
+        protected override async ValueTask<RunSummary> RunTestCollections(XunitTestAssemblyRunnerContext ctxt, Exception? exception)
+        {
+            if (exception is not null || ctxt.DisableParallelization || ctxt.MaxParallelThreads < 1) return await base.RunTestCollections(ctxt, exception);
+            var started = new List<Task<RunSummary>>();
+            foreach (var (collection, cases) in OrderTestCollections(ctxt).OrderBy(one => RankOf(one.Collection)))
+            {
+                await UntilRoomAsync(started, ctxt.MaxParallelThreads);
+                started.Add(Task.Run(() => RunTestCollection(ctxt, collection, cases).AsTask()));
+            }
+
+            var sum = new RunSummary();
+            foreach (var summary in await Task.WhenAll(started)) sum.Aggregate(summary);
+            return sum;
+        }
+
+        private static int RankOf(ITestCollection collection) => Longest.TakeWhile(name => !collection.TestCollectionDisplayName.Contains(name)).Count();
+
+        private static async Task UntilRoomAsync(List<Task<RunSummary>> started, int usual)
+        {
+            while (started.FindAll(task => !task.IsCompleted) is var running && running.Count >= usual)
+            {
+                var before = CpuTicks.Read();
+                await Task.WhenAny([.. running, Task.Delay(Sample, TimeProvider.System)]);
+                if (running.Count < 2 * usual && before.BusyPercentSince() < BusyPercent) return;
+            }
+        }
+    }
 }

@@ -1,0 +1,23 @@
+using System.Globalization;
+
+namespace Dcron.Suite;
+
+/// <summary>Of the whole machine, because nodes and servers outlive their parents. Zero outside Linux.</summary>
+internal readonly record struct CpuTicks(long Busy, long All)
+{
+    public static CpuTicks Read()
+    {
+        if (!OperatingSystem.IsLinux()) return default;
+        var columns = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var ticks = columns[1..9].Select(column => long.Parse(column, CultureInfo.InvariantCulture)).ToList();
+        var (idle, waitingForDisk) = (ticks[3], ticks[4]);
+        return new CpuTicks(ticks.Sum() - idle - waitingForDisk, ticks.Sum());
+    }
+
+    /// <summary>Null: unknown.</summary>
+    public long? BusyPercentSince()
+    {
+        var now = Read();
+        return now.All > All ? 100 * (now.Busy - Busy) / (now.All - All) : null;
+    }
+}
