@@ -1,28 +1,92 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using Akka.Actor;
 using Dcron.Api.Ops;
+using Dcron.Core.Primitives;
+using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hosting;
 using Dcron.Node.Logging;
-using Dcron.Node.Trust;
-using Dcron.Storage;
-using Microsoft.Extensions.Hosting;
-using Serilog;
+using Dcron.Testing.Processes;
+using Microsoft.Extensions.DependencyInjection;
+using Serilog.Core;
+using Serilog.Events;
+using Serilog.Formatting.Display;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A node inside the test's process, for tests that reach into its services. <see cref="TestNode"/> starts a real process.</summary>
-internal static class InProcessNode
+/// <summary>A node inside the test's process, where its code is already compiled. It starts commands itself, without a shim.</summary>
+internal sealed class InProcessNode : INodeRun
 {
-    /// <summary>Takes the steps that dcrond takes.</summary>
-    /// <param name="log">Null: the log that the configuration describes.</param>
-    public static async Task<IHost> StartAsync(NodeConfig config, ILogger? log = null)
+    // It cannot be killed, so a test would otherwise end by waiting for its commands.
+    private const string DrainsBriefly = "dcron.node.drain-timeout=100ms";
+
+    private readonly CancellationTokenSource stop = new();
+    private readonly ConcurrentQueue<string> lines = [];
+    private readonly Task<NodeExitCode> ended;
+    private NodeLifecycle? lifecycle;
+
+    public InProcessNode(NodeConfig config) => ended = Task.Run(() => RunAsync(config));
+
+    public bool HasEnded => ended.IsCompleted;
+
+    public int ExitCode => (int)ended.GetAwaiter().GetResult();
+
+    public string Said => string.Concat(lines);
+
+    public IServiceProvider Services => lifecycle?.Services ?? throw new InvalidOperationException($"The node has no host yet:\n{Said}");
+
+    /// <summary>For <see cref="TestNode"/>.</summary>
+    public static INodeRun Of(Command command)
     {
-        var ring = new LogRing();
-        log ??= NodeLog.Create(config, ring);
-        using var patience = new CancellationTokenSource(Patience, TimeProvider.System);
-        await TrustAgent.PrepareAsync(config, log, patience.Token);
-        await StoreCheck.RunAsync(config.Storage, patience.Token);
-        var host = await LinkedHost.IsChosenAsync(config, log, patience.Token) ? LinkedHost.Build(config, log) : NodeHost.Build(config, log, ring);
-        await host.StartAsync();
-        return host;
+        var options = command.Arguments.SkipWhile(word => word != TestNode.Program).Skip(1).Chunk(2).ToLookup(option => option[0], option => option[1]);
+        return new InProcessNode(NodeConfig.Load([.. options["--config"]], [DrainsBriefly, .. options["--set"]], new Hashtable()));
+    }
+
+    /// <summary>Ends the scheduler's actor. Its successor recovers from the journal, in a new term.</summary>
+    public static void StrikeScheduler(TestNode node) =>
+        ((InProcessNode)node.Run).Services.GetRequiredService<ActorSystem>().ActorSelection("/user/scheduler/*/actor").Tell(PoisonPill.Instance);
+
+    public async Task UntilReadyAsync()
+    {
+        await TrueAsync("the node is ready", () => HasEnded || IsReady(), () => Said);
+        if (!IsReady()) throw new InvalidOperationException($"The node ended with {ExitCode}:\n{Said}");
+
+        bool IsReady() => lines.Any(line => line.Contains("dcron is ready", StringComparison.Ordinal));
+    }
+
+    public async Task<Ended> StopAsync(string signal = "TERM", TimeSpan? within = null)
+    {
+        Assert.Equal("TERM", signal);
+        await stop.CancelAsync();
+        return await EndAsync(within);
+    }
+
+    public async Task<Ended> EndAsync(TimeSpan? within = null) => new((int)await ended.WaitAsync(within ?? Patience, TimeProvider.System), Said, "");
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!HasEnded) await StopAsync();
+        stop.Dispose();
+    }
+
+    private async Task<NodeExitCode> RunAsync(NodeConfig config)
+    {
+        var (ring, levels) = (new LogRing(), new LogLevels(config));
+        await using var log = NodeLog.WithoutOutput(config, ring, levels).WriteTo.Sink(new Sink(lines)).CreateLogger();
+        lifecycle = new NodeLifecycle(new Reloader(config, () => config, levels, log), log, ring, isRestart: () => false, started: null, stop.Token);
+        return await lifecycle.RunAsync(config);
+    }
+
+    private sealed class Sink(ConcurrentQueue<string> lines) : ILogEventSink
+    {
+        private static readonly MessageTemplateTextFormatter Format = new(NodeLog.Line);
+
+        public void Emit(LogEvent logEvent)
+        {
+            using var line = new StringWriter();
+            Format.Format(logEvent, line);
+            lines.Enqueue(line.ToString());
+        }
     }
 }

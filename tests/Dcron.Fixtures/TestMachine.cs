@@ -1,24 +1,17 @@
 using System.Collections;
-using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Core.Trust;
 using Dcron.Node;
 using Dcron.Node.Configuration;
-using Dcron.Node.Hosting;
-using Microsoft.Extensions.Hosting;
-using Serilog;
-using Serilog.Core;
-using Serilog.Events;
 
 namespace Dcron.Fixtures;
 
 /// <summary>A home, a data folder and two ports of loopback, with both programs inside the test's process.</summary>
-internal sealed class TestMachine(string name) : IAsyncDisposable, ILogEventSink
+internal sealed class TestMachine(string name) : IAsyncDisposable
 {
     private readonly int[] ports = FreePorts.Next(2);
-    private readonly ConcurrentQueue<string> lines = [];
-    private IHost? host;
+    private InProcessNode? node;
 
     public string Home { get; } = Directory.CreateTempSubdirectory("dcron trust-").FullName;
 
@@ -34,7 +27,7 @@ internal sealed class TestMachine(string name) : IAsyncDisposable, ILogEventSink
 
     public NodeConfig Config { get; private set; } = null!;
 
-    public string Log => string.Join('\n', lines);
+    public string Log => node?.Said ?? "";
 
     /// <summary>The options that keep it apart from the others.</summary>
     public string[] Own => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
@@ -77,11 +70,9 @@ internal sealed class TestMachine(string name) : IAsyncDisposable, ILogEventSink
     /// <inheritdoc cref="LoadAsync"/>
     public async Task StartAsync(params string[] args)
     {
-        lines.Clear();
-        await LoadAsync(args);
-        var log = new LoggerConfiguration().MinimumLevel.Override("Microsoft", LogEventLevel.Warning).WriteTo.Sink(this).CreateLogger();
-        host = await InProcessNode.StartAsync(Config, log);
-        await UntilLoggedAsync("dcron is ready");
+        await StopAsync();
+        node = new InProcessNode(await LoadAsync(args));
+        await node.UntilReadyAsync();
     }
 
     public Task UntilLoggedAsync(string text) => UntilAsync($"logs '{text}'", () => Task.FromResult(Log.Contains(text, StringComparison.Ordinal)));
@@ -90,12 +81,8 @@ internal sealed class TestMachine(string name) : IAsyncDisposable, ILogEventSink
 
     public async Task StopAsync()
     {
-        using var running = host;
-        host = null;
-        if (running is not null) await running.StopAsync();
+        if (node is not null) await node.DisposeAsync();
     }
-
-    public void Emit(LogEvent logEvent) => lines.Enqueue($"{logEvent.Timestamp:mm:ss.f} {logEvent.RenderMessage()} {logEvent.Exception}");
 
     public async ValueTask DisposeAsync()
     {

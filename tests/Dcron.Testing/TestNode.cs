@@ -5,7 +5,10 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.Testing;
 
-/// <summary>One real dcrond on loopback. Its log is kept beside its data, for whoever reads a failed test.</summary>
+/// <summary>
+/// One real dcrond on loopback. It is a process, unless it is started with <c>InProcessNode.Of</c>. That is much cheaper, and suffices for
+/// a node that needs no kill, signal, shim, variable or metrics of its own.
+/// </summary>
 public sealed class TestNode : IAsyncDisposable
 {
     /// <summary>The default of test nodes: one that a busy machine starves is not downed. A crash is still noticed at once, by its closed port.</summary>
@@ -15,11 +18,11 @@ public sealed class TestNode : IAsyncDisposable
     public const string DetectsPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
 
     private readonly Command command;
-    private RunningCommand process;
+    private Func<Command, INodeRun> start;
     private string earlierLog = "";
 
     /// <summary>Starts this command, which may be another release or build of dcrond. The static methods start the one under test.</summary>
-    public TestNode(string name, HttpClient http, Command command)
+    public TestNode(string name, HttpClient http, Command command, Func<Command, INodeRun>? start = null)
     {
         Dictionary<string, string?> variables = new()
         {
@@ -34,8 +37,11 @@ public sealed class TestNode : IAsyncDisposable
         foreach (var (key, value) in command.Variables) variables[key] = value;
         (Name, Http, this.command) = (name, http, command with { Variables = variables });
         Http.Timeout = TimeSpan.FromSeconds(90);
-        process = this.command.Start();
+        this.start = start ?? AsProcess;
+        Run = this.start(this.command);
     }
+
+    public INodeRun Run { get; private set; }
 
     public string Name { get; }
 
@@ -43,24 +49,33 @@ public sealed class TestNode : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    public string Log => earlierLog + process.Said;
+    public string Log => earlierLog + Run.Said;
 
     /// <summary>Of this process and of those before it.</summary>
     public TestShims Shims { get; } = new();
 
-    public int Id => process.Id;
+    public int Id => Process.Id;
 
-    public bool HasExited => process.HasEnded;
+    public bool HasExited => Run.HasEnded;
+
+    private RunningCommand Process => Run as RunningCommand ?? throw new InvalidOperationException($"{Name} runs inside the test's process.");
+
+    public static INodeRun AsProcess(Command command) => command.Start();
 
     /// <param name="settings">As for <c>--set</c>.</param>
     public static TestNode Start(string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, params string[] configs) =>
-        Start(name, port, httpPort, dataDir, settings, new Dictionary<string, string>(), configs);
+        Start(AsProcess, name, port, httpPort, dataDir, settings, configs);
+
+    /// <param name="settings">As for <c>--set</c>.</param>
+    public static TestNode Start(
+        Func<Command, INodeRun> start, string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, params string[] configs) =>
+        Start(start, name, port, httpPort, dataDir, settings, new Dictionary<string, string>(), configs);
 
     /// <param name="settings">As for <c>--set</c>.</param>
     /// <param name="environment">Variables beside those of this process.</param>
     public static TestNode Start(
-        string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, IReadOnlyDictionary<string, string> environment,
-        params string[] configs)
+        Func<Command, INodeRun> start, string name, int port, int httpPort, string dataDir, IEnumerable<string> settings,
+        IReadOnlyDictionary<string, string> environment, params string[] configs)
     {
         string[] own =
         [
@@ -69,7 +84,7 @@ public sealed class TestNode : IAsyncDisposable
         ];
         string[] arguments = [.. configs.SelectMany(c => new[] { "--config", c }), .. own.Concat(settings).SelectMany(s => new[] { "--set", s })];
         var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") };
-        return new TestNode(name, http, CommandOf(["dotnet", Program, .. arguments], environment)) { Port = port };
+        return new TestNode(name, http, CommandOf(["dotnet", Program, .. arguments], environment), start) { Port = port };
     }
 
     /// <summary>By the node.conf that init or join has written, at whatever address that says.</summary>
@@ -90,31 +105,44 @@ public sealed class TestNode : IAsyncDisposable
 
     public Task UntilReadyAsync() => Until.TrueAsync($"{Name} is ready", async () =>
     {
-        if (process.HasEnded) throw new InvalidOperationException($"{Name} ended with {process.ExitCode}:\n{Log}");
+        if (Run.HasEnded) throw new InvalidOperationException($"{Name} ended with {Run.ExitCode}:\n{Log}");
         using var answer = await Http.GetAsync("/health/ready");
         return answer.IsSuccessStatusCode;
     }, () => Log);
 
     /// <summary>Waits until the current process has logged this text, and fails as soon as it has ended without it.</summary>
-    public Task UntilLoggedAsync(string text) => process.SaysAsync(text);
+    public Task UntilLoggedAsync(string text) => Process.SaysAsync(text);
 
     public Task UntilAnswersAsync(string path, string text) =>
         Until.SeenAsync($"{path} of {Name} contains {text}", () => Http.GetStringAsync(path), answer => answer.Contains(text, StringComparison.Ordinal));
 
     /// <summary>kill -9. Its shim and its commands run on, as after a real crash.</summary>
-    public Task KillAsync() => process.KillAsync();
+    public Task KillAsync() => Process.KillAsync();
 
     /// <param name="name">Such as <c>STOP</c>.</param>
-    public Task SignalAsync(string name) => process.SignalAsync(name);
+    public Task SignalAsync(string name) => Process.SignalAsync(name);
 
     /// <summary>Sends the signal, and returns the exit code.</summary>
-    public async Task<int> TerminateAsync(string signal = "TERM") => (await process.StopAsync(signal)).ExitCode;
+    public async Task<int> TerminateAsync(string signal = "TERM") => (await Run.StopAsync(signal)).ExitCode;
 
     /// <summary>Waits until it exits by itself.</summary>
-    public async Task<int> ExitCodeAsync() => (await process.EndAsync()).ExitCode;
+    public async Task<int> ExitCodeAsync() => (await Run.EndAsync()).ExitCode;
 
     /// <summary>Starts it anew with the same settings.</summary>
-    public void Restart() => (earlierLog, process) = (Log, command.Start());
+    /// <param name="how">Null: as before.</param>
+    public void Restart(Func<Command, INodeRun>? how = null)
+    {
+        start = how ?? start;
+        (earlierLog, Run) = (Log, start(command));
+    }
+
+    /// <summary>Stops it in an orderly way, starts it again, and waits until it is ready.</summary>
+    public async Task RestartAsync()
+    {
+        Assert.True(await TerminateAsync() == 0, Log);
+        Restart();
+        await UntilReadyAsync();
+    }
 
     public async Task<JsonElement> GetAsync(string path)
     {
@@ -132,7 +160,7 @@ public sealed class TestNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // With the jobs that it runs: a killed node leaves them behind, and some sleep for long.
-        await process.DisposeAsync();
+        await Run.DisposeAsync();
         await Shims.DisposeAsync();
         Http.Dispose();
     }

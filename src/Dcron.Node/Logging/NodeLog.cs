@@ -13,16 +13,22 @@ namespace Dcron.Node.Logging;
 /// <summary>The log of a node, on standard output: text on a terminal or in the systemd journal, one JSON object a line otherwise.</summary>
 internal static class NodeLog
 {
-    private const string Line = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
+    public const string Line = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
     /// <param name="ring">Gets the same lines, for operators.</param>
     /// <param name="ofService">Nobody keeps the output of a service of Windows, so it writes files.</param>
     /// <param name="export">Gets the same lines, for a collector.</param>
-    /// <param name="levels">For a caller that changes them later.</param>
-    public static Logger Create(NodeConfig config, LogRing ring, bool ofService = false, ILogEventSink? export = null, LogLevels? levels = null)
+    public static Logger Create(NodeConfig config, LogRing ring, bool ofService, ILogEventSink? export, LogLevels levels)
     {
-        levels ??= new LogLevels(config);
-        var log = new LoggerConfiguration()
+        var log = WithoutOutput(config, ring, levels);
+        if (export is not null) log.WriteTo.Sink(export);
+        if (ofService) return InFiles(log, config).CreateLogger();
+        if (config.LogFormat == "auto" && JournalLines.IsConnected(JournalLines.StandardOutput)) return log.WriteTo.Console(new JournalLines()).CreateLogger();
+        return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: Line) : log.WriteTo.Console(new JsonLines())).CreateLogger();
+    }
+
+    public static LoggerConfiguration WithoutOutput(NodeConfig config, LogRing ring, LogLevels levels) =>
+        new LoggerConfiguration()
             .MinimumLevel.ControlledBy(levels.Own)
             .MinimumLevel.Override("Microsoft", levels.Framework)
             // ASP.NET's handler logs under the name of our subclass.
@@ -34,11 +40,6 @@ internal static class NodeLog
             .Enrich.FromLogContext()
             .Enrich.WithProperty("Node", config.Name)
             .WriteTo.Sink(ring);
-        if (export is not null) log.WriteTo.Sink(export);
-        if (ofService) return InFiles(log, config).CreateLogger();
-        if (config.LogFormat == "auto" && JournalLines.IsConnected(JournalLines.StandardOutput)) return log.WriteTo.Console(new JournalLines()).CreateLogger();
-        return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: Line) : log.WriteTo.Console(new JsonLines())).CreateLogger();
-    }
 
     public static string FolderOf(NodeConfig config) => Path.Combine(config.DataDir, "logs");
 

@@ -20,7 +20,7 @@ public sealed class ExitLogSpec : IDisposable
         var sink = new Sink();
         using var log = new LoggerConfiguration().WriteTo.Sink(sink).CreateLogger();
 
-        var code = NodeProcess.ExitCodeOf(CoordinatedShutdown.ClusterDowningReason.Instance, cause, loading.Load(), log);
+        var code = NodeLifecycle.ExitCodeOf(CoordinatedShutdown.ClusterDowningReason.Instance, cause, loading.Load(), log);
 
         Assert.Equal(NodeExitCode.Downed, code);
         Assert.StartsWith(line, Assert.Single(sink.Lines), StringComparison.Ordinal);

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Dcron.Application.Access;
 using Dcron.Core.Identity;
-using Microsoft.Extensions.Hosting;
 
 namespace Dcron.SystemTests.Access;
 
@@ -14,7 +13,7 @@ public sealed class AskingCluster : IAsyncLifetime
 
     private readonly Loading files = new();
     private readonly int[] ports = FreePorts.Next(4);
-    private readonly List<IHost> hosts = [];
+    private readonly List<TestNode> nodes = [];
     private readonly HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { Timeout = Patience };
 
     public string Admin { get; private set; } = "";
@@ -27,7 +26,7 @@ public sealed class AskingCluster : IAsyncLifetime
     /// <summary>That of the scheduler node, which takes the test for a proxy and has its metrics open.</summary>
     public string OtherEndpoint => $"http://127.0.0.1:{ports[1]}";
 
-    public IServiceProvider Services => hosts[1].Services;
+    public IServiceProvider Services => ((InProcessNode)nodes[1].Run).Services;
 
     public async ValueTask InitializeAsync()
     {
@@ -40,8 +39,7 @@ public sealed class AskingCluster : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
-        foreach (var host in hosts) host.Dispose();
+        await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
         http.Dispose();
         files.Dispose();
     }
@@ -95,14 +93,11 @@ public sealed class AskingCluster : IAsyncLifetime
         return await Answer.ReadAsync(response);
     }
 
-    private async Task StartAsync(string file, string name, int port, params string[] settings)
+    private Task StartAsync(string file, string name, int port, params string[] settings)
     {
-        using var loading = new Loading();
-        var config = loading.Config(TestNode.Conf(file)).Set(settings).Set(
-            $"dcron.node.name={name}", $"akka.remote.dot-netty.tcp.port={ports[port]}", $"dcron.http.port={ports[port + 1]}",
-            $"dcron.data-dir={Path.Combine(files.Folder, name)}", "dcron.log.level=error", "dcron.auth.mode=required", "dcron.client.timeout=60s",
-            TestNode.ToleratesPauses).Load();
-        hosts.Add(await InProcessNode.StartAsync(config));
+        string[] all = [.. settings, "dcron.auth.mode=required", "dcron.client.timeout=60s"];
+        nodes.Add(TestNode.Start(InProcessNode.Of, name, ports[port], ports[port + 1], Path.Combine(files.Folder, name), all, TestNode.Conf(file)));
+        return nodes[^1].UntilReadyAsync();
     }
 }
 

@@ -23,7 +23,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
     public async Task Each_problem_arrives_with_its_cause_no_view_is_green_and_the_mail_leads_to_the_repair()
     {
         var settings = $"{mail.Settings}\ndcron.alerts {{ email.to = [\"{OnCall}\"], node-grace = 10s }}";
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), settings);
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), settings, processes: 1);
         var scheduler = await cluster.SchedulerAsync();
         worker = cluster.Nodes.Last(node => node != scheduler);
         await FillTheDiskAsync();

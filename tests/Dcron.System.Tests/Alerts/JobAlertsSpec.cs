@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Dcron.SystemTests.Lists;
+using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Alerts;
 
@@ -9,9 +9,9 @@ public sealed class JobAlertsSpec : IAsyncDisposable
 {
     private readonly WebhookReceiver hook = new();
     private readonly string marker = Path.GetTempFileName();
-    private readonly InnerNode node;
+    private readonly OneNode node;
 
-    public JobAlertsSpec() => node = new InnerNode { Settings = [$"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0"] };
+    public JobAlertsSpec() => node = new OneNode($"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0") { IsInProcess = true };
 
     private string Hang => $"while [ -e {marker} ]; do sleep 0.2; done";
 
@@ -20,7 +20,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     {
         const string Zone = "Asia/Tokyo";
         const string Trace = "echo 'java.io.IOException: broken pipe'; seq -f '  at A.b(A.java:%g)' 50; exit 1";
-        await node.StartAsync();
+        await node.InitializeAsync();
         await PutAsync("hung", new { schedule = "@every 1s", overlap = "skip", work = Shell(Hang) });
         await PutAsync("trace", new { schedule = "@manually", work = Shell(Trace) });
         (await node.Http.PostAsync("/api/jobs/trace/run", null)).EnsureSuccessStatusCode();
@@ -39,7 +39,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     [Fact]
     public async Task An_automatic_pause_fires_until_the_resume_and_a_restored_job_fires_again()
     {
-        await node.StartAsync();
+        await node.InitializeAsync();
         await PutAsync("guarded", new { schedule = "@manually", pauseAfterFailures = 1, work = Shell($"test ! -e {marker}") });
         await DcronAsync("run guarded");
         Assert.StartsWith("failure guard: execution guarded.", await CauseAsync("guarded", "paused"));
@@ -65,7 +65,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     [Fact]
     public async Task A_channel_that_rejects_is_shown_as_failing_and_gets_the_alert_after_its_repair()
     {
-        await node.StartAsync();
+        await node.InitializeAsync();
         using var pager = new WebhookReceiver();
         await DcronAsync($"channel set pager type=http group=off url={pager.Address} body=\"{{{{.Subject}}}}\"");
         pager.Answers.Enqueue(401);
@@ -84,7 +84,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     [Fact]
     public async Task A_silence_says_which_of_its_filters_match_nothing()
     {
-        await node.StartAsync();
+        await node.InitializeAsync();
         await PutAsync("backup-db", new { schedule = "@manually", labels = new { team = "db" }, work = Shell("true") });
 
         Assert.DoesNotContain("Nothing matches", await SilenceAsync("backup-* *-db --label team=db"));

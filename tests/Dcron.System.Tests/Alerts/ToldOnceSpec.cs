@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.SystemTests.EndToEnd;
-using Dcron.SystemTests.Lists;
 using Npgsql;
 
 namespace Dcron.SystemTests.Alerts;
@@ -12,7 +11,7 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private readonly WebhookReceiver hook = new();
     private readonly WebhookReceiver heart = new();
-    private readonly List<InnerNode> nodes = [];
+    private readonly List<OneNode> nodes = [];
 
     private IEnumerable<JsonNode> Alerts => hook.Taken.SelectMany(body => JsonNode.Parse(body)!["alerts"]!.AsArray()).OfType<JsonNode>();
 
@@ -34,15 +33,15 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 
         await OutageAsync(new NpgsqlConnectionStringBuilder(database).Database!);
 
-        await nodes[0].StopAsync();
+        await nodes[0].Process.TerminateAsync();
         await DeliveredAsync("Node n1 is down");
         await RunAsync("exit 3");
 
         // The recovery is still owed when the whole cluster ends.
         for (var i = 0; i < 1000; i++) hook.Answers.Enqueue(503);
         await RunAsync("true");
-        await nodes[1].StopAsync();
-        await nodes[2].RestartAsync();
+        await nodes[1].Process.TerminateAsync();
+        await nodes[2].Process.RestartAsync();
         hook.Answers.Clear();
         await DeliveredAsync("payroll recovered");
 
@@ -64,7 +63,7 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await SqlAsync($"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{database}'");
         await UntilAsync("the store is missed", () => Task.FromResult(Titles.Contains("The store is unhealthy")));
         heart.Taken.Clear();
-        nodes[0].StrikeScheduler();
+        InProcessNode.StrikeScheduler(nodes[0].Process);
         await UntilAsync("the scheduler is missed", () => Task.FromResult(Titles.Contains("No scheduler is responding")));
         Assert.Empty(heart.Taken);
 
@@ -84,20 +83,17 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         }
     }
 
-    private Task StartAsync(string name, string database)
+    private ValueTask StartAsync(string name, string database)
     {
-        nodes.Add(new InnerNode
-        {
-            Conf = "postgresql.conf",
-            Settings =
-            [
-                $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", "dcron.scheduler.partitions=2",
-                "dcron.scheduler.no-node-grace=1m", $"dcron.alerts.webhook.url={hook.Address}", $"dcron.alerts.heartbeat.url={heart.Address}",
-                "dcron.alerts.heartbeat.every=2s", "dcron.alerts.group-wait=0", "dcron.alerts.outage-grace=4s", "dcron.alerts.node-grace=2s",
-                "dcron.alerts.per-hour=3600",
-            ],
-        });
-        return nodes[^1].StartAsync();
+        string[] settings =
+        [
+            $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", "dcron.scheduler.partitions=2",
+            "dcron.scheduler.no-node-grace=1m", $"dcron.alerts.webhook.url={hook.Address}", $"dcron.alerts.heartbeat.url={heart.Address}",
+            "dcron.alerts.heartbeat.every=2s", "dcron.alerts.group-wait=0", "dcron.alerts.outage-grace=4s", "dcron.alerts.node-grace=2s",
+            "dcron.alerts.per-hour=3600",
+        ];
+        nodes.Add(new OneNode(settings) { IsInProcess = true, Conf = "postgresql.conf" });
+        return nodes[^1].InitializeAsync();
     }
 
     private async Task RunAsync(string command)

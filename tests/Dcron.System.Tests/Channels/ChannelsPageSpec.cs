@@ -13,7 +13,7 @@ public sealed class ChannelsPageSpec
         using var hook = new WebhookReceiver();
         await using var mail = new MailServer();
         string[] settings = ["dcron.alerts.group-wait=0", $"dcron.alerts.smtp.ca-file=\"{mail.Authority}\""];
-        await using (var node = TestNode.Start("only", ports[0], ports[1], folder.FullName, settings, TestNode.Conf("single.conf")))
+        await using (var node = TestNode.Start(InProcessNode.Of, "only", ports[0], ports[1], folder.FullName, settings, TestNode.Conf("single.conf")))
         {
             await using var browser = await UiBrowser.StartAsync();
             await node.UntilReadyAsync();

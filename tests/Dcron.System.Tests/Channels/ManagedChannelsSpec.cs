@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.SystemTests.EndToEnd;
-using Dcron.SystemTests.Lists;
+using Dcron.Testing.Processes;
 using Npgsql;
 
 namespace Dcron.SystemTests.Channels;
@@ -22,7 +22,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     public async Task A_channel_survives_a_crash_and_a_restore_and_its_credentials_are_nowhere_in_clear()
     {
         await using var mail = new MailServer();
-        var (first, second) = (Start("first", mail), Start("second", mail));
+        var (first, second) = (Start(TestNode.AsProcess, "first", mail), Start(InProcessNode.Of, "second", mail));
         await first.UntilReadyAsync();
         Assert.Contains("there is no notification channel", await DcronAsync(first.Http, "doctor"));
         await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush-url secret=hush-secret headers=X-From:hush-header");
@@ -69,7 +69,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         await FailAsync(api.Http, "payroll");
         await Until.TrueAsync("the delivery is retried", async () => (await DcronAsync(api.Http, "channel show hook")).Contains("sending: HTTP 503"));
 
-        await first.StopAsync();
+        await first.Process.TerminateAsync();
         hook.Answers.Clear();
         await ReceivedAsync("payroll failed");
 
@@ -81,7 +81,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         await SqlAsync($"ALTER DATABASE {name} ALLOW_CONNECTIONS true");
         await ReceivedAsync("The store recovered");
 
-        await second.StopAsync();
+        await second.Process.TerminateAsync();
         await ReceivedAsync("node n3 cannot reach an active scheduler");
 
         async Task SqlAsync(string text)
@@ -117,9 +117,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     [Fact]
     public async Task A_cluster_that_keeps_the_way_back_refuses_managed_channels_and_lists_those_in_files()
     {
-        var node = new InnerNode { Settings = [.. Quick, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"] };
-        started.Add(node);
-        await node.StartAsync();
+        await using var node = await OneNode.StartInProcessAsync([.. Quick, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"]);
 
         using var answer = await node.Http.PutAsJsonAsync("/api/channels/a", new { type = "slack", url = hook.Address });
 
@@ -165,28 +163,21 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     private Task ReceivedAsync(string text) => Until.TrueAsync(
         $"the receiver has '{text}'", () => hook.Taken.Any(body => body.Contains(text)), () => string.Join('\n', hook.Taken));
 
-    private TestNode Start(string name, MailServer mail)
+    private TestNode Start(Func<Command, INodeRun> how, string name, MailServer mail)
     {
         var ports = FreePorts.Next(2);
         string[] settings = [.. Quick, $"dcron.alerts.smtp.ca-file={JsonSerializer.Serialize(mail.Authority)}"];
-        var node = TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf("single.conf"));
+        var node = TestNode.Start(how, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf("single.conf"));
         started.Add(node);
         return node;
     }
 
-    private async Task<InnerNode> JoinAsync(string name, string database, params string[] more)
+    private async Task<OneNode> JoinAsync(string name, string database, params string[] more)
     {
-        var node = new InnerNode
-        {
-            Conf = "postgresql.conf",
-            Settings =
-            [
-                .. Quick, $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}",
-                "dcron.alerts.outage-grace=4s", .. more,
-            ],
-        };
+        string[] settings = [$"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}"];
+        var node = new OneNode([.. Quick, .. settings, "dcron.alerts.outage-grace=4s", .. more]) { IsInProcess = true, Conf = "postgresql.conf" };
         started.Add(node);
-        await node.StartAsync();
+        await node.InitializeAsync();
         return node;
     }
 }

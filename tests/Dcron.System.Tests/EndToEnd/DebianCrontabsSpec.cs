@@ -13,7 +13,7 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(DebianCrontabs.IsDebian, "Debian packages can only be fetched on Debian.");
-        node = await OneNode.StartAsync("akka.cluster.roles=[scheduler,api]");
+        node = await OneNode.StartInProcessAsync("akka.cluster.roles=[scheduler,api]");
     }
 
     public async ValueTask DisposeAsync()

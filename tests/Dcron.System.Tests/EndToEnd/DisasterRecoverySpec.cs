@@ -13,7 +13,6 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     private readonly TestMachine machine = new("n1");
     private readonly string[] etcdPorts =
         ["--set", $"dcron.store.etcd.client-port={FreePorts.Next()}", "--set", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
-    private TestNode? node;
 
     private RunFile Runs => new(Path.Combine(machine.Home, "runs"));
 
@@ -23,7 +22,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     public async Task One_command_restores_the_cluster_paused_and_nothing_runs_twice()
     {
         Done(await machine.InitAsync(["--store", "etcd", "--set", "dcron.scheduler.arm-ahead=1s", .. etcdPorts]));
-        await StartAsync();
+        await machine.StartAsync();
         Done(await machine.DcronAsync("job apply -f -", $$"""
             {"name": "tick", "schedule": "* * * * * *", "misfire": {"policy": "all"},
              "work": {"kind": "shell", "command": "echo $DCRON_DUE_TIME $DCRON_EXECUTION_ID $DCRON_ATTEMPT $DCRON_NODE >> '{{Runs.Path}}'"} }
@@ -37,7 +36,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
 
         Restore("trust", "node.conf");
         Done(await machine.DcrondAsync("store", "recover", "--data-dir", machine.Data, "--snapshot", snapshot, "--paused", "--yes"));
-        await StartAsync();
+        await machine.StartAsync();
 
         Assert.Equal(cluster, (await machine.LoadAsync()).Trust!.Identity.Cluster);
         await machine.UntilAsync("has recorded the pause", () => Task.FromResult(!File.Exists(Path.Combine(machine.Data, "n1.rollback"))));
@@ -84,21 +83,15 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (node is not null) await node.DisposeAsync();
+        await machine.StopAsync();
         await EtcdProcess.StopLeftAsync(new StoreFolder(machine.Data));
         await machine.DisposeAsync();
-    }
-
-    private Task StartAsync()
-    {
-        node = TestNode.StartAsSetUp("n1", machine.Data, new HttpClient());
-        return Until.TrueAsync("the node is ready", () => node!.Log.Contains("dcron is ready", StringComparison.Ordinal), () => node!.Log);
     }
 
     private Task RunsAgainAsync(int times)
     {
         var before = Runs.Read().Count;
-        return Until.TrueAsync("the job runs", () => Runs.Read().Count >= before + times, () => node!.Log);
+        return Until.TrueAsync("the job runs", () => Runs.Read().Count >= before + times, () => machine.Log);
     }
 
     // The daily snapshot, taken now and moved off the machine.
@@ -114,9 +107,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
 
     private async Task LoseMachineAsync()
     {
-        await node!.TerminateAsync();
-        await node.DisposeAsync();
-        node = null;
+        await machine.StopAsync();
         Directory.Move(machine.Data, Backup);
     }
 

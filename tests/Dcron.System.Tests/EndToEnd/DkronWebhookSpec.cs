@@ -26,7 +26,7 @@ public sealed class DkronWebhookSpec
         await node.RunJobAsync("fails");
         await node.Process.KillAsync();
         receiver.Answers.Clear();
-        node.Process.Restart();
+        node.Process.Restart(InProcessNode.Of);
         await node.Process.UntilReadyAsync();
         // Its output may have died with the node.
         await node.UntilAsync("the new process tells of it", () => receiver.Taken.Count(text => text.StartsWith("after fails false", StringComparison.Ordinal)) == 2);

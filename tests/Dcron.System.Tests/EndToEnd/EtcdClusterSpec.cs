@@ -25,10 +25,10 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
 
         // Any node can start the cluster again, not only the one that ran last.
         await last.KillAsync();
-        second.Restart();
+        second.Restart(InProcessNode.Of);
         await second.UntilReadyAsync();
-        third.Restart();
-        last.Restart();
+        third.Restart(InProcessNode.Of);
+        last.Restart(InProcessNode.Of);
         await cluster.UntilAllUpAsync();
         await UntilRunAfterAsync(Now);
         await LostAsync(second);

@@ -12,7 +12,7 @@ public sealed class FirstRunSpec
     [Fact]
     public async Task The_example_runs_within_15_seconds_and_is_loaded_only_once()
     {
-        await using var node = await OneNode.StartAsync($"dcron.first-start.crontab={Example()}");
+        await using var node = await OneNode.StartInProcessAsync($"dcron.first-start.crontab={Example()}");
         var shownBy = TimeProvider.System.GetUtcNow() + Shown;
         List<JsonElement> runs = [];
         await node.UntilAsync("a run is in the history", async () =>

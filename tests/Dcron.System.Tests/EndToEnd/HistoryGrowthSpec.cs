@@ -40,7 +40,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
     [Fact]
     public async Task The_size_limit_removes_old_output_and_the_log_and_doctor_name_the_job()
     {
-        await using var node = await OneNode.StartAsync("dcron.history.sql.max-size=1MiB");
+        await using var node = await OneNode.StartInProcessAsync("dcron.history.sql.max-size=1MiB");
         await node.Process.PutJobAsync("noisy", new { schedule = "* * * * * *", work = new { kind = "shell", command = "yes | head -c 250000" } });
         string? oldest = null;
         await node.UntilAsync("the history exceeds the limit", async () =>
@@ -51,9 +51,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
         });
 
         // The limit is checked at a start, which saves waiting for the next minute.
-        await node.Process.KillAsync();
-        node.Process.Restart();
-        await node.Process.UntilReadyAsync();
+        await node.Process.RestartAsync();
 
         const string warning = "The history reached dcron.history.sql.max-size, and older output or runs of noisy were removed";
         await node.UntilAsync("the log warns", () => node.Process.Log.Contains(warning, StringComparison.Ordinal));

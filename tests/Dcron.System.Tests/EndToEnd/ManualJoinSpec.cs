@@ -10,9 +10,11 @@ public sealed class ManualJoinSpec
     {
         using var files = new Loading();
         var ports = FreePorts.Next(5);
-        await using var first = TestNode.Start("a", ports[0], ports[1], Path.Combine(files.Folder, "a"), ["dcron.audit.mode=on"], TestNode.Conf("single.conf"));
+        await using var first = TestNode.Start(
+            InProcessNode.Of, "a", ports[0], ports[1], Path.Combine(files.Folder, "a"), ["dcron.audit.mode=on"], TestNode.Conf("single.conf"));
         string[] settings = [$"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{ports[4]}\"]", "dcron.client.timeout=2s", "dcron.audit.mode=on"];
-        await using var lone = TestNode.Start("b", ports[2], ports[3], Path.Combine(files.Folder, "b"), settings, TestNode.Conf("api.conf"));
+        await using var lone = TestNode.Start(
+            InProcessNode.Of, "b", ports[2], ports[3], Path.Combine(files.Folder, "b"), settings, TestNode.Conf("api.conf"));
         await first.UntilReadyAsync();
         await Until.TrueAsync("b listens", async () => (await lone.Http.GetAsync("/health/live")).IsSuccessStatusCode, () => lone.Log);
 

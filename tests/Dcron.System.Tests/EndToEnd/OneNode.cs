@@ -21,6 +21,10 @@ public sealed class OneNode : IAsyncLifetime
     /// <param name="settings">As for <c>--set</c>.</param>
     internal OneNode(params string[] settings) => this.settings = settings;
 
+    internal bool IsInProcess { get; init; }
+
+    internal string Conf { get; init; } = "single.conf";
+
     /// <summary>Variables of the process beside those of this one.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
 
@@ -31,9 +35,14 @@ public sealed class OneNode : IAsyncLifetime
 
     public TestNode Process => process ?? throw new InvalidOperationException("The node has not been started.");
 
-    public static async Task<OneNode> StartAsync(params string[] settings)
+    public HttpClient Http => Process.Http;
+
+    public static Task<OneNode> StartAsync(params string[] settings) => StartAsync(new OneNode(settings));
+
+    public static Task<OneNode> StartInProcessAsync(params string[] settings) => StartAsync(new OneNode(settings) { IsInProcess = true });
+
+    private static async Task<OneNode> StartAsync(OneNode node)
     {
-        var node = new OneNode(settings);
         try
         {
             await node.InitializeAsync();
@@ -49,7 +58,9 @@ public sealed class OneNode : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var ports = FreePorts.Next(2);
-        process = TestNode.Start(Name, ports[0], ports[1], Path.Combine(Directory, "data"), [NoHaste, .. settings], Environment, TestNode.Conf("single.conf"));
+        process = TestNode.Start(
+            IsInProcess ? InProcessNode.Of : TestNode.AsProcess, Name, ports[0], ports[1], Path.Combine(Directory, "data"), [NoHaste, .. settings], Environment,
+            TestNode.Conf(Conf));
         await process.UntilReadyAsync();
     }
 

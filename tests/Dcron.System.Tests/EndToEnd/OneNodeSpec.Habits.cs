@@ -29,7 +29,7 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task A_wait_outlasts_a_restart_of_the_node()
     {
-        await using var own = await OneNode.StartAsync();
+        await using var own = await OneNode.StartInProcessAsync();
         await own.DcronAsync("job", "create", "late", "--schedule", Never, "--retries", "1", "--retry-delay", "5s", "--", "test $DCRON_ATTEMPT = 2");
         var waiting = own.TryDcronAsync("run", "late", "--wait");
         await own.UntilAsync(

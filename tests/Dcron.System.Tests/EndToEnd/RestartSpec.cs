@@ -34,7 +34,7 @@ public sealed class RestartSpec
         else Assert.Equal(0, await node.Process.TerminateAsync());
         var ended = TimeProvider.System.GetUtcNow();
         await Until.TrueAsync("some due times were missed", () => TimeProvider.System.GetUtcNow() > ended.AddSeconds(2));
-        node.Process.Restart();
+        node.Process.Restart(killed ? TestNode.AsProcess : InProcessNode.Of);
         await node.Process.UntilReadyAsync();
 
         Assert.Equal(document, (await node.DcronAsync("job", "show", "careful", "--document")).Out);
@@ -76,7 +76,7 @@ public sealed class RestartSpec
         // That its heartbeat was late says how busy the machine is.
         Assert.DoesNotContain(log, l => (l.Contains(" WRN ", StringComparison.Ordinal) && !l.Contains("heartbeat", StringComparison.Ordinal)) || l.Contains(" ERR ", StringComparison.Ordinal));
 
-        node.Process.Restart();
+        node.Process.Restart(InProcessNode.Of);
         await node.Process.UntilReadyAsync();
         var last = (await node.DcronAsync("job", "history", "slow", "-o", "json")).Json[0];
         Assert.Equal("Succeeded", last.GetProperty("outcome").GetString());
@@ -96,7 +96,7 @@ public sealed class RestartSpec
         await node.UntilAsync("both have begun", () => File.Exists(started) && File.ReadAllLines(started).Length == 2);
 
         Assert.Equal(0, await node.Process.TerminateAsync());
-        node.Process.Restart();
+        node.Process.Restart(InProcessNode.Of);
         await node.Process.UntilReadyAsync();
 
         await node.UntilAsync("the follower of the failure has run", () => File.Exists(alarmed));

@@ -25,16 +25,17 @@ public sealed class ThreeNodes : IAsyncDisposable
 
     public string AllLogs => string.Join("\n", Nodes.Select(n => $"===== {n.Name}\n{n.Log}"));
 
-    /// <summary>Starts all three at once on PostgreSQL, without seeds, and waits until each sees three members up.</summary>
+    /// <summary>Starts three nodes on PostgreSQL, without seeds, and waits until each sees three members up. The first one schedules.</summary>
     /// <param name="settings">Further HOCON, for all three.</param>
-    public static Task<ThreeNodes> StartAsync(string connectionString, string settings = "") =>
-        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], _ => Task.CompletedTask);
+    /// <param name="processes">How many of the first are processes. The others run in the test's process.</param>
+    public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int processes) => StartAsync(
+        "postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], processes, node => node.UntilReadyAsync());
 
-    /// <summary>The same one after the other, all with the same seed list.</summary>
+    /// <summary>Three processes, all with the same seed list.</summary>
     /// <param name="order">Positions in the seed list.</param>
     /// <param name="beforeNext">What is waited for before the next one starts.</param>
     public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int[] order, Func<TestNode, Task> beforeNext) =>
-        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, beforeNext);
+        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, order.Length, beforeNext);
 
     /// <summary>The same on etcd, with as many nodes as wanted; the first has the lowest address.</summary>
     /// <param name="more">A further file of settings that comes with dcrond.</param>
@@ -44,13 +45,14 @@ public sealed class ThreeNodes : IAsyncDisposable
         $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}",
         withSeeds: more != "etcd.conf",
         [.. Enumerable.Range(0, count)],
+        processes: count,
         _ => Task.CompletedTask,
         settings);
 
     private static string OnPostgres(string connectionString) => $"dcron.postgresql.connection-string = {JsonSerializer.Serialize(connectionString)}";
 
     private static async Task<ThreeNodes> StartAsync(
-        string store, string settings, bool withSeeds, int[] order, Func<TestNode, Task> beforeNext, params string[] overrides)
+        string store, string settings, bool withSeeds, int[] order, int processes, Func<TestNode, Task> beforeNext, params string[] overrides)
     {
         var count = order.Length;
         var cluster = new ThreeNodes(System.IO.Directory.CreateTempSubdirectory("dcron-three-").FullName, count);
@@ -58,12 +60,14 @@ public sealed class ThreeNodes : IAsyncDisposable
         {
             var ports = FreePorts.Next(2 * count);
             Array.Sort(ports);
-            string[] more = withSeeds ? [NoHaste, $"akka.cluster.seed-nodes=[{string.Join(",", ports[..count].Select(p => $"\"akka.tcp://dcron@127.0.0.1:{p}\""))}]"] : [NoHaste];
+            var seeds = string.Join(",", ports[..count].Select(p => $"\"akka.tcp://dcron@127.0.0.1:{p}\""));
+            string[] more = withSeeds ? [NoHaste, $"akka.cluster.seed-nodes=[{seeds}]"] : [NoHaste];
             var file = Path.Combine(cluster.Directory, "store.conf");
             await File.WriteAllTextAsync(file, settings);
             foreach (var i in order)
             {
                 var node = TestNode.Start(
+                    i < processes ? TestNode.AsProcess : InProcessNode.Of,
                     $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"),
                     [.. more, .. overrides, $"dcron.node.tags.node=n{i + 1}"], TestNode.Conf(store), file);
                 cluster.nodes[i] = node;
@@ -104,7 +108,7 @@ public sealed class ThreeNodes : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in Nodes) await node.DisposeAsync();
+        await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
         await Folders.DeleteAsync(Directory);
     }
 }

@@ -12,10 +12,10 @@ public sealed class UndoRestartSpec
         await node.DcronAsync("change", "edit", "extract", "load", "--set-tag", "dc=moon", "--set-retries", "0", "--yes");
         await node.DcronAsync("job", "delete", "extract", "load", "--yes");
 
-        foreach (var title in new[] { "Delete 2 jobs", "Edit tags, retries of 2 jobs" })
+        foreach (var (title, isLast) in new[] { ("Delete 2 jobs", false), ("Edit tags, retries of 2 jobs", true) })
         {
             await node.Process.KillAsync();
-            node.Process.Restart();
+            node.Process.Restart(isLast ? InProcessNode.Of : null);
             await node.Process.UntilReadyAsync();
             Assert.Equal($"undone: {title}", (await node.DcronAsync("change", "undo", "--yes")).Out.Trim());
         }

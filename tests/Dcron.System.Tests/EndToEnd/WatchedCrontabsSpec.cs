@@ -86,7 +86,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         Deploy(name, "v1");
         string[] all = [$"dcron.crontabs.system={FileOf(name)}", "dcron.executor.orphans=adopt", .. settings];
         Dictionary<string, string> variables = nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
-        nodes.Add(TestNode.Start(name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.Conf(conf)));
+        nodes.Add(TestNode.Start(TestNode.AsProcess, name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.Conf(conf)));
         return nodes[^1];
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Lists;
 
@@ -14,10 +15,10 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
     private const int Names = 24;
     private const string Team = "payroll";
 
-    private readonly InnerNode node = new();
+    private readonly OneNode node = new() { IsInProcess = true };
     private readonly List<string> story = [];
 
-    public async ValueTask InitializeAsync() => await node.StartAsync();
+    public ValueTask InitializeAsync() => node.InitializeAsync();
 
     public ValueTask DisposeAsync() => node.DisposeAsync();
 
@@ -57,11 +58,11 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
             case < 37: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/runs"); break;
             case < 39:
                 story.Add("the scheduler dies");
-                node.StrikeScheduler();
+                InProcessNode.StrikeScheduler(node.Process);
                 break;
             default:
                 story.Add("the node starts again");
-                await node.RestartAsync();
+                await node.Process.RestartAsync();
                 break;
         }
     }

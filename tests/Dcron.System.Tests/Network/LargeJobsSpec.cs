@@ -139,7 +139,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
     private TestNode Start(string name, string config, params string[] settings)
     {
         var ports = FreePorts.Next(2);
-        nodes.Add(TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf(config)));
+        nodes.Add(TestNode.Start(InProcessNode.Of, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf(config)));
         return nodes[^1];
     }
 }

@@ -12,7 +12,6 @@ using Dcron.Node.Setup;
 using Dcron.SystemTests.Ui;
 using Dcron.Testing.Servers;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.SignIn;
@@ -28,7 +27,7 @@ public sealed class ClosedCluster : IAsyncLifetime
 {
     public const string Name = "Sign-in";
 
-    private readonly List<IHost> hosts = [];
+    private readonly List<InProcessNode> nodes = [];
     private X509Certificate2 authority = null!;
     private UiBrowser? browser;
 
@@ -50,7 +49,6 @@ public sealed class ClosedCluster : IAsyncLifetime
     public Dictionary<string, string> Runs { get; } = [];
 
     private string Ways => $$"""
-        dcron.log.level = error
         {{TestNode.ToleratesPauses}}
         dcron.executor.allow.users = ["*"]
         dcron.auth.oidc {
@@ -94,7 +92,7 @@ public sealed class ClosedCluster : IAsyncLifetime
     /// <summary>Tells the first node that the sessions of that name end in a moment: its clock cannot be set.</summary>
     public void Expire(string name)
     {
-        var (copy, soon) = (hosts[0].Services.GetRequiredService<TokenCopy>(), TimeProvider.System.GetUtcNow().AddMilliseconds(200));
+        var (copy, soon) = (nodes[0].Services.GetRequiredService<TokenCopy>(), TimeProvider.System.GetUtcNow().AddMilliseconds(200));
         var all = new TokenEntry([.. copy.Book.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)], []);
         copy.Take(new TokensUpdate(copy.Report().Version, all, copy.SharedKey));
     }
@@ -130,13 +128,12 @@ public sealed class ClosedCluster : IAsyncLifetime
     {
         if (browser is not null) await browser.DisposeAsync();
         Admin?.Dispose();
-        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
-        hosts.ForEach(host => host.Dispose());
+        await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
         await Provider.DisposeAsync();
         Directory.Delete(Folder, recursive: true);
     }
 
-    private NodeConfig Config(int node) => hosts[node].Services.GetRequiredService<NodeConfig>();
+    private NodeConfig Config(int node) => nodes[node].Services.GetRequiredService<NodeConfig>();
 
     private SetupCall Call(string name)
     {
@@ -150,7 +147,8 @@ public sealed class ClosedCluster : IAsyncLifetime
     {
         var config = NodeConfig.Load([$"{Folder}/{name}/node.conf", $"{Folder}/ways.conf"], settings, new Hashtable());
         authority = Pem.Certificates(config.Trust!.Present.Cluster.Authority)[0];
-        hosts.Add(await InProcessNode.StartAsync(config));
+        nodes.Add(new InProcessNode(config));
+        await nodes[^1].UntilReadyAsync();
         using var admin = Visitor(bearer: AdminToken);
         await Until.TrueAsync($"{name} answers", async () => (await admin.GetAsync($"https://{config.Http}/api/jobs")).Status == 200);
     }

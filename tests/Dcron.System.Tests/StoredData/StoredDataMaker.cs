@@ -39,7 +39,7 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         ];
         StoredCrontabs.Deploy(lastWord: "original");
         await using var node = TestNode.Start(
-            StoredJobs.Node, ports[0], ports[1], store.Data, settings, clock.Environment, [TestNode.Conf("single.conf"), .. store.Configs]);
+            TestNode.AsProcess, StoredJobs.Node, ports[0], ports[1], store.Data, settings, clock.Environment, [TestNode.Conf("single.conf"), .. store.Configs]);
         await node.UntilReadyAsync();
 
         await DefineAsync(node);
@@ -99,7 +99,8 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
     private static TestNode StartExecutor(TestNode node, string data, ShiftedClock clock)
     {
         string[] settings = [$"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{node.Port}\"]", .. StoredJobs.Settings];
-        return TestNode.Start(StoredJobs.OtherNode, FirstPort + 2, FirstPort + 3, data, settings, clock.Environment, TestNode.Conf("executor.conf"));
+        return TestNode.Start(
+            TestNode.AsProcess, StoredJobs.OtherNode, FirstPort + 2, FirstPort + 3, data, settings, clock.Environment, TestNode.Conf("executor.conf"));
     }
 
     // It stays linked until the end, so the executor registry has it. A node stays drained while it is away.

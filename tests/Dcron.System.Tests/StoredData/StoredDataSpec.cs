@@ -38,8 +38,10 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
             environment = clock.Environment;
         }
 
+        // Format 3 needs a process, for its shifted clock and its shims.
         await using var node = TestNode.Start(
-            StoredJobs.Node, ports[0], ports[1], store.Data, settings, environment, [TestNode.Conf("single.conf"), .. store.Configs]);
+            hasFormat3 ? TestNode.AsProcess : InProcessNode.Of, StoredJobs.Node, ports[0], ports[1], store.Data, settings, environment,
+            [TestNode.Conf("single.conf"), .. store.Configs]);
         if (hasFormat2) node.Http.DefaultRequestHeaders.Authorization = new("Bearer", (await StoredFeatures.ReadTokensAsync(store))["root"]);
 
         await AssertOpensAsync();

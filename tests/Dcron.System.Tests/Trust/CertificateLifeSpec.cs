@@ -68,7 +68,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", Done(await b.DcronAsync("node certificates")));
         await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
         await a.StopAsync();
-        Assert.Matches("was revoked", (await Assert.ThrowsAsync<StartException>(() => a.StartAsync())).Message);
+        Assert.Matches("was revoked", (await Assert.ThrowsAsync<InvalidOperationException>(() => a.StartAsync())).Message);
     }
 
     private async Task RevokeANodeThatDoesNotHearOfItAsync()

@@ -21,7 +21,7 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
 
         await good.StopAsync();
         await ExitsAsRevokedAsync();
-        Assert.Contains("was revoked", (await Assert.ThrowsAsync<StartException>(() => revoked.StartAsync())).Message, StringComparison.Ordinal);
+        Assert.Contains("was revoked", (await Assert.ThrowsAsync<InvalidOperationException>(() => revoked.StartAsync())).Message, StringComparison.Ordinal);
 
         await good.StartAsync();
         await File.WriteAllTextAsync(revoked.TrustFile("cluster.json"), staleTrust, TestContext.Current.CancellationToken);

@@ -11,7 +11,7 @@ public sealed class DkronImportSpec(UiCluster ui)
     [Fact]
     public async Task Copies_the_jobs_of_a_running_Dkron_paused_after_showing_them()
     {
-        await using var old = await OneNode.StartAsync();
+        await using var old = await OneNode.StartInProcessAsync();
         foreach (var (name, schedule) in (ValueTuple<string, string>[])[("old-nightly", "0 0 3 * * *"), ("old-hourly", "@hourly")])
         {
             using var answer = await old.Process.Http.PostAsJsonAsync("/v1/jobs", new { name, schedule, executor = "shell", executor_config = new { command = "echo from the old one" } });

@@ -17,7 +17,7 @@ public sealed class TakeoverSpec(UiCluster ui)
         var badge = onOther.Page.Locator("header a[href=cluster]");
         await Assertions.Expect(badge).ToContainTextAsync(old.Name);
 
-        await old.KillAsync();
+        await old.TerminateAsync();
         try
         {
             await Assertions.Expect(badge).Not.ToContainTextAsync(old.Name);

@@ -23,7 +23,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     {
         string[] settings =
             [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }""", $"dcron.crontabs.system = [\"{Crontabs}\"]"];
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), string.Join('\n', settings));
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), string.Join('\n', settings), processes: 0);
         await DemoJobs.PutAsync(cluster.Nodes[0]);
         browser = await UiBrowser.StartAsync();
     }

@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace Dcron.Testing.Processes;
 
 /// <summary>A process that a test has started. Disposing kills it with all below it.</summary>
-public sealed class RunningCommand : IAsyncDisposable
+public sealed class RunningCommand : INodeRun
 {
     private readonly ConcurrentQueue<(bool IsError, string Text)> lines = new();
     private readonly Command command;

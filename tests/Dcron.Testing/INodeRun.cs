@@ -1,0 +1,18 @@
+using Dcron.Testing.Processes;
+
+namespace Dcron.Testing;
+
+/// <summary>One life of a <see cref="TestNode"/>, from a start to its end.</summary>
+public interface INodeRun : IAsyncDisposable
+{
+    bool HasEnded { get; }
+
+    int ExitCode { get; }
+
+    /// <summary>The log so far.</summary>
+    string Said { get; }
+
+    Task<Ended> StopAsync(string signal = "TERM", TimeSpan? within = null);
+
+    Task<Ended> EndAsync(TimeSpan? within = null);
+}
