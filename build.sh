@@ -59,9 +59,7 @@ do_run() {
 do_test() {
   case "$*" in vm | platforms | cron) exec bash "tests/$1/run.sh" ;; esac
   tune_runtime
-  # This build starts the compiler server, which keeps these settings: fewer garbage collections, and less compiling of its own code.
-  if ! DOTNET_GCDynamicAdaptationMode=0 DOTNET_GCHeapCount=2 DOTNET_GCgen0size=0x10000000 DOTNET_gcConcurrent=0 DOTNET_TC_CallCountThreshold=0x1000 \
-    dotnet build tests/Dcron.Suite "${build_options[@]}" --artifacts-path artifacts/suite --verbosity quiet; then
+  if ! dotnet build tests/Dcron.Suite "${build_options[@]}" --artifacts-path artifacts/suite --verbosity quiet; then
     echo "0 passed, 1 failed, 0 skipped"
     exit 1
   fi
