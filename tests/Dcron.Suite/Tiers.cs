@@ -76,12 +76,12 @@ internal sealed class Tiers(Report report)
         foreach (var project in TestProject.All) Precompiled.CopyInto(project.Folder);
 
         // The package tests come first: they compile an earlier release, and the compiler is still warm.
-        await report.StageAsync("Packages, plugin, connectors and benchmark", PackagesAsync, async () =>
+        await report.StageAsync("Packages, servers, benchmark, chaos and unit tests", () => TwoAtATimeAsync(QuickProjects, [], PackagesAsync, async () =>
         {
-            await InTurnAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System));
+            await TwoAtATimeAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System), []);
             report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
-        });
-        await report.StageAsync("Chaos and unit tests", () => TwoAtATimeAsync(QuickProjects, [], first: ChaosAsync));
+            await ChaosAsync();
+        }));
         await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
     }
 
@@ -123,11 +123,11 @@ internal sealed class Tiers(Report report)
         foreach (var project in projects) report.Add(await project.RunAsync(filter));
     }
 
-    /// <param name="first">Occupies one of the two places until it ends.</param>
-    private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, string[] filter, Func<Task>? first = null)
+    /// <param name="first">These occupy the two places first.</param>
+    private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, string[] filter, params Func<Task>[] first)
     {
         var waiting = new ConcurrentQueue<TestProject>(projects);
-        return Task.WhenAll(LaneAsync(first), LaneAsync(null));
+        return Task.WhenAll(LaneAsync(first.ElementAtOrDefault(0)), LaneAsync(first.ElementAtOrDefault(1)));
 
         async Task LaneAsync(Func<Task>? before)
         {

@@ -7,8 +7,12 @@ using Dcron.SystemTests.Alerts;
 using Dcron.SystemTests.Channels;
 using Dcron.SystemTests.Containers;
 using Dcron.SystemTests.EndToEnd;
+using Dcron.SystemTests.Lists;
 using Dcron.SystemTests.Manual;
 using Dcron.SystemTests.Network;
+using Dcron.SystemTests.Packages.Debian;
+using Dcron.SystemTests.Packages.Upgrades;
+using Dcron.SystemTests.Packages.Windows;
 using Dcron.SystemTests.SignIn;
 using Dcron.SystemTests.Storage.Managed;
 using Dcron.SystemTests.StoredData;
@@ -22,22 +26,24 @@ using Xunit.v3;
 namespace Dcron.SystemTests;
 
 /// <summary>
-/// Runs the collections in a fixed order, and up to twice as many as usual while the processors have time to spare. xunit's own runner keeps no
+/// Runs the collections in a fixed order, and up to three times as many as usual while the processors have time to spare. xunit's own runner keeps no
 /// order. A fixed number either leaves the processors idle while specs wait, or slows every spec, whose nodes then cost CPU time for longer.
 /// </summary>
 public sealed class SideBySide : XunitTestFramework
 {
-    private const int BusyPercent = 80;
+    private const int BusyPercent = 90;
 
     private static readonly TimeSpan Sample = TimeSpan.FromSeconds(1.5);
 
     // These start first, so that none of them runs alone at the end.
     private static readonly string[] Longest =
     [
+        nameof(TlsUpgradeSpec), nameof(DebSpec), nameof(WindowsSpec),
         ClustersCollection.Name, UiCollection.Name, nameof(StoredDataSpec), nameof(HistoryGrowthSpec), nameof(JobAlertsSpec), nameof(DisasterRecoverySpec),
         nameof(IncidentSpec), nameof(ToldOnceSpec), nameof(LateReturnSpec), nameof(ThreeMachinesSpec), nameof(JobHealthSpec), nameof(StoreMembersSpec),
         nameof(PodsSpec), nameof(FullDiskCrontabSpec), nameof(ManagedChannelsSpec), nameof(RestartSpec), nameof(StartPagesSpec), nameof(ClockSpec),
-        nameof(SingleNodeAdoptionSpec), nameof(StallSpec), AskingCollection.Name, nameof(StoredFolderSpec), ClosedCluster.Name,
+        nameof(SingleNodeAdoptionSpec), nameof(StallSpec), AskingCollection.Name, nameof(StoredFolderSpec), ClosedCluster.Name, nameof(ListsAgreeSpec),
+        nameof(HungJobsSpec), nameof(FireCostSpec), nameof(ContainerSpec), nameof(ManagedEtcdSpec), OneNodeCollection.Name, nameof(OneNodeSpec),
     ];
 
     protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly));
@@ -75,7 +81,7 @@ public sealed class SideBySide : XunitTestFramework
             {
                 var before = CpuTicks.Read();
                 await Task.WhenAny([.. running, Task.Delay(Sample, TimeProvider.System)]);
-                if (running.Count < 2 * usual && before.BusyPercentSince() < BusyPercent) return;
+                if (running.Count < 3 * usual && before.BusyPercentSince() < BusyPercent) return;
             }
         }
     }

@@ -90,7 +90,7 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
             $"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", "dcron.scheduler.partitions=2",
             "dcron.scheduler.no-node-grace=1m", $"dcron.alerts.webhook.url={hook.Address}", $"dcron.alerts.heartbeat.url={heart.Address}",
             "dcron.alerts.heartbeat.every=2s", "dcron.alerts.group-wait=0", "dcron.alerts.outage-grace=4s", "dcron.alerts.node-grace=2s",
-            "dcron.alerts.per-hour=3600",
+            "dcron.alerts.per-hour=3600", OneNode.UsualTimeout,
         ];
         nodes.Add(new OneNode(settings) { IsInProcess = true, Conf = "postgresql.conf" });
         return nodes[^1].InitializeAsync();

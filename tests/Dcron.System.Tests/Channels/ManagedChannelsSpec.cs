@@ -174,7 +174,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
 
     private async Task<OneNode> JoinAsync(string name, string database, params string[] more)
     {
-        string[] settings = [$"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}"];
+        string[] settings = [$"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", OneNode.UsualTimeout];
         var node = new OneNode([.. Quick, .. settings, "dcron.alerts.outage-grace=4s", .. more]) { IsInProcess = true, Conf = "postgresql.conf" };
         started.Add(node);
         await node.InitializeAsync();

@@ -7,6 +7,9 @@ public sealed class OneNode : IAsyncLifetime
 {
     public const string Name = "only";
 
+    /// <summary>The product's default, for specs that wait for a request to time out.</summary>
+    public const string UsualTimeout = "dcron.client.timeout=10s";
+
     // As a busy machine may take; dcron itself waits for 30 s.
     private const string NoHaste = "dcron.client.timeout=25s";
 

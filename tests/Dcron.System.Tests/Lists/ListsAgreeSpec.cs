@@ -15,7 +15,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
     private const int Names = 24;
     private const string Team = "payroll";
 
-    private readonly OneNode node = new() { IsInProcess = true };
+    private readonly OneNode node = new(OneNode.UsualTimeout) { IsInProcess = true };
     private readonly List<string> story = [];
 
     public ValueTask InitializeAsync() => node.InitializeAsync();
