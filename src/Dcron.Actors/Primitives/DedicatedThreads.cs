@@ -1,24 +1,28 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Event;
 
 namespace Dcron.Actors.Primitives;
 
 /// <summary>
 /// The executor of the dispatchers that carry heartbeats. Its threads sleep as soon as they have no work. Those of Akka's fork-join executor
-/// first yield the processor fifty times, which was half of the CPU time of an idle cluster node.
+/// first yield the processor many times, which doubles their CPU time on an idle cluster node.
 /// </summary>
 internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
 {
-    public override ExecutorService Produce(string id) => new Pool(id, Config.GetInt("dedicated-thread-pool.thread-count", 1));
+    public override ExecutorService Produce(string id) =>
+        new Pool(id, Config.GetInt("dedicated-thread-pool.thread-count", 1), Prerequisites.EventStream);
 
     private sealed class Pool : ExecutorService
     {
         private readonly Queue<IRunnable> waiting = new();
+        private readonly EventStream log;
         private bool isShutDown;
 
-        public Pool(string id, int threads)
+        public Pool(string id, int threads, EventStream log)
             : base(id)
         {
+            this.log = log;
             for (var i = 0; i < threads; i++) new Thread(Work) { IsBackground = true, Name = id }.UnsafeStart();
         }
 
@@ -43,7 +47,18 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
 
         private void Work()
         {
-            while (Next() is { } run) run.Run();
+            while (Next() is { } run)
+            {
+                try
+                {
+                    run.Run();
+                }
+                catch (Exception e)
+                {
+                    // An unhandled exception would end the process.
+                    log.Publish(new Error(e, Id, typeof(DedicatedThreads), $"A task of the dispatcher {Id} failed."));
+                }
+            }
         }
 
         private IRunnable? Next()
