@@ -52,6 +52,7 @@ function Run {
 function Test {
     if ("$Rest" -cin 'vm', 'platforms', 'cron') { Test-OnLinux }
     Set-RuntimeTuning
+    'Building the test runner.'
     dotnet build tests/Dcron.Suite @BuildOptions --artifacts-path artifacts/suite --verbosity quiet
     if ($LASTEXITCODE -ne 0) { '0 passed, 1 failed, 0 skipped'; exit 1 }
     dotnet artifacts/suite/bin/Dcron.Suite/release/Dcron.Suite.dll @Rest

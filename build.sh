@@ -59,6 +59,7 @@ do_run() {
 do_test() {
   case "$*" in vm | platforms | cron) exec bash "tests/$1/run.sh" ;; esac
   tune_runtime
+  echo "Building the test runner."
   if ! dotnet build tests/Dcron.Suite "${build_options[@]}" --artifacts-path artifacts/suite --verbosity quiet; then
     echo "0 passed, 1 failed, 0 skipped"
     exit 1

@@ -59,7 +59,7 @@ internal sealed record TestProject(string Name)
     // xunit gives no reason for an explicit test.
     private static string SkipReasonOf(XElement test) =>
         test.Descendants().FirstOrDefault(part => part.Name.LocalName is "Message" or "StdOut")?.Value.Trim() is { Length: > 0 } reason
-            ? reason
+            ? $"{SpecOf(test).Split('.')[^1]}: {reason}"
             : "runs only on request (explore, measurements, freezing stored data)";
 
     private static string FailureOf(XElement test)
