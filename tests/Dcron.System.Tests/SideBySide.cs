@@ -26,12 +26,12 @@ using Xunit.v3;
 namespace Dcron.SystemTests;
 
 /// <summary>
-/// Runs the collections in a fixed order, and up to three times as many as usual while the processors have time to spare. xunit's own runner keeps no
+/// Runs the collections in a fixed order, and up to twice as many as usual while the processors have time to spare. xunit's own runner keeps no
 /// order. A fixed number either leaves the processors idle while specs wait, or slows every spec, whose nodes then cost CPU time for longer.
 /// </summary>
 public sealed class SideBySide : XunitTestFramework
 {
-    private const int BusyPercent = 90;
+    private const int BusyPercent = 85;
 
     private static readonly TimeSpan Sample = TimeSpan.FromSeconds(1.5);
 
@@ -81,7 +81,7 @@ public sealed class SideBySide : XunitTestFramework
             {
                 var before = CpuTicks.Read();
                 await Task.WhenAny([.. running, Task.Delay(Sample, TimeProvider.System)]);
-                if (running.Count < 3 * usual && before.BusyPercentSince() < BusyPercent) return;
+                if (running.Count < 2 * usual && before.BusyPercentSince() < BusyPercent) return;
             }
         }
     }
