@@ -10,8 +10,11 @@ namespace Dcron.Actors.Primitives;
 /// </summary>
 internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
 {
-    public override ExecutorService Produce(string id) =>
-        new Pool(id, Config.GetInt("dedicated-thread-pool.thread-count", 1), Prerequisites.EventStream);
+    public override ExecutorService Produce(string id)
+    {
+        var isBackground = !Config.GetString("dedicated-thread-pool.threadtype", "").Equals("foreground", StringComparison.OrdinalIgnoreCase);
+        return new Pool(id, Config.GetInt("dedicated-thread-pool.thread-count", 1), isBackground, Prerequisites.EventStream);
+    }
 
     private sealed class Pool : ExecutorService
     {
@@ -19,11 +22,11 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
         private readonly EventStream log;
         private bool isShutDown;
 
-        public Pool(string id, int threads, EventStream log)
+        public Pool(string id, int threads, bool isBackground, EventStream log)
             : base(id)
         {
             this.log = log;
-            for (var i = 0; i < threads; i++) new Thread(Work) { IsBackground = true, Name = id }.UnsafeStart();
+            for (var i = 0; i < threads; i++) new Thread(Work) { IsBackground = isBackground, Name = id }.UnsafeStart();
         }
 
         public override void Execute(IRunnable run)

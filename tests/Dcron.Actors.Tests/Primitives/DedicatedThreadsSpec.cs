@@ -5,19 +5,24 @@ namespace Dcron.Actors.Tests.Primitives;
 
 public sealed class DedicatedThreadsSpec
 {
-    [Fact]
-    public async Task Runs_tasks_on_its_own_thread_also_after_one_has_failed()
+    [Theory]
+    [InlineData("background", true)]
+    [InlineData("foreground", false)]
+    public async Task Runs_tasks_on_a_thread_of_the_configured_type_also_after_one_has_failed(string type, bool isBackground)
     {
         var system = ActorSystem.Create("dedicated", $$"""
             akka { loglevel = OFF, stdout-loglevel = OFF }
             own { type = Dispatcher, executor = "{{typeof(DedicatedThreads).AssemblyQualifiedName}}", dedicated-thread-pool.thread-count = 1 }
+            own.dedicated-thread-pool.threadtype = {{type}}
             """);
-        var (dispatcher, thread) = (system.Dispatchers.Lookup("own"), new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var dispatcher = system.Dispatchers.Lookup("own");
+        var thread = new TaskCompletionSource<(string?, bool)>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         dispatcher.Schedule(() => throw new InvalidOperationException());
-        dispatcher.Schedule(() => thread.SetResult(Thread.CurrentThread.Name));
+        dispatcher.Schedule(() => thread.SetResult((Thread.CurrentThread.Name, Thread.CurrentThread.IsBackground)));
 
-        Assert.Equal("own", await thread.Task);
+        var seen = await thread.Task;
         await system.Terminate();
+        Assert.Equal(("own", isBackground), seen);
     }
 }
