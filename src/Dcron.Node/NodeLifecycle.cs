@@ -18,7 +18,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>Runs a node until it is told to stop or cannot continue. It builds a new host whenever the node has to join its cluster again.</summary>
+/// <summary>Runs a node until shutdown or a fatal error. It builds a new host whenever the node rejoins its cluster.</summary>
 /// <param name="isRestart">Whether a new process follows the stop.</param>
 /// <param name="started">Called when the ports and the store are open.</param>
 internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring, Func<bool> isRestart, Action? started, CancellationToken stop)
