@@ -7,6 +7,7 @@ using Dcron.Application.Alerts.Managed;
 using Dcron.Application.Audit;
 using Dcron.Application.Backups;
 using Dcron.Application.Changes;
+using Dcron.Application.Health;
 using Dcron.Application.Jobs;
 using Dcron.Application.Migration;
 using Dcron.Application.Night;
@@ -20,6 +21,8 @@ public static class ApplicationServices
     public static IServiceCollection AddDcronApplication(this IServiceCollection services) => services
         .AddSingleton<Sessions>()
         .AddSingleton<CallerViews>()
+        .AddSingleton<ChannelList>()
+        .AddSingleton<HealthReader>()
         .AddSingleton<ChangeLog>()
         .AddSingleton<RunningChanges>()
         .AddScoped<CallerContext>()

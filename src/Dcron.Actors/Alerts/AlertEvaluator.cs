@@ -3,6 +3,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Alerts;
@@ -15,7 +16,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 {
     private const int NewsInLook = 250, TurnsInLook = 2000, ReadsAtOnce = 8;
 
-    private static readonly TimeSpan NodesEvery = TimeSpan.FromSeconds(2), DurationsEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NodesEvery = TimeSpan.FromSeconds(2), StuckEvery = TimeSpan.FromSeconds(5);
 
     // An alert without its output is better than none.
     private static readonly TimeSpan HistoryWithin = TimeSpan.FromSeconds(8);
@@ -39,7 +40,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private HashSet<JobId> shellJobs = [];
     private DateTimeOffset startsKnownAt;
     private DateTimeOffset nodesAt;
-    private DateTimeOffset durationsAt;
+    private DateTimeOffset stuckAt;
 
     public bool IsBehind => urgent.Count >= NewsInLook;
 
@@ -54,6 +55,9 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     public async Task<AlertEntry> LookAsync(ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, CancellationToken cancel)
     {
+        // A floor that was set under a wrong clock would hide every result until then.
+        var isSetBack = floor > clock.Now();
+        if (isSetBack) floor = clock.Now() - ClockResets.Tolerance;
         await ScanAsync(floor, cancel);
         if (turns.Count == 0)
         {
@@ -76,7 +80,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         for (var i = 0; i < NewsInLook && urgent.TryDequeue(out var job); i++) news.Remove(job);
         for (var i = 0; i < TurnsInLook && turns.Count > 0; i++) turns.Dequeue();
         var isThrough = urgent.Count == 0 && turns.Count == 0;
-        return entry.WithExplained([.. alerts]) with { Floor = isThrough && now - floor > 2 * FloorBehind ? now - FloorBehind : null };
+        return entry.WithExplained([.. alerts]) with { Floor = isSetBack ? floor : isThrough && now - floor > 2 * FloorBehind ? now - FloorBehind : null };
 
         Func<CancellationToken, Task> Explaining(int i) => async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
     }
@@ -90,10 +94,9 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             startsKnownAt = clock.Now() + LedgersWithin;
         }
 
-        // A hung run causes no event.
-        if (!clock.Now().Reaches(durationsAt, DurationsEvery)) return;
-        foreach (var job in await partitions.OverlongAsync(cancel)) Note(job, null);
-        durationsAt = clock.Now() + DurationsEvery;
+        if (!clock.Now().Reaches(stuckAt, StuckEvery)) return;
+        foreach (var job in await partitions.StuckAsync(cancel)) Note(job, null);
+        stuckAt = clock.Now() + StuckEvery;
     }
 
     private async Task<List<AlertEntry>> JudgeJobsAsync(

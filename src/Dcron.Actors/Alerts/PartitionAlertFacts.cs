@@ -45,18 +45,20 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         }
     }
 
-    /// <summary>The jobs with an attempt that has run far longer than they ever have.</summary>
-    public async Task<IEnumerable<JobId>> OverlongAsync(CancellationToken cancel)
+    /// <summary>The jobs whose trouble causes no event: they are not running, or have an attempt that runs far too long.</summary>
+    public async Task<IEnumerable<JobId>> StuckAsync(CancellationToken cancel)
     {
-        var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, Overlong, cancel)));
+        var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, Stuck, cancel)));
         return parts.SelectMany(part => part);
 
-        static List<JobId> Overlong(Partition partition, DateTimeOffset now) =>
+        static List<JobId> Stuck(Partition partition, DateTimeOffset now) =>
         [
+            .. partition.Outcomes.Jobs,
             .. from started in partition.Started
-               where now - started.Value > DurationRecord.Margin
+               where now - started.Value > DurationRecord.Shortest
                let job = partition.Jobs.Find(started.Key.Execution.Job)
-               where job is { Deleted: false } && DurationRecord.IsExceeded(RecordOf(job, partition), now - started.Value)
+               where job is { Deleted: false } && partition.Quarantine.FaultOf(job.Name) is null
+               where DurationRecord.WhyExceeded(job.Definition, DurationsOf(job, partition), now - started.Value, now) is not null
                select job.Name,
         ];
     }
@@ -71,11 +73,11 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     public void PublishAll(int index, ImmutableDictionary<string, Watch> watches) => partitions[index].Tell(new FiringAlerts(watches, null));
 
     // A crontab line whose node is not connected may have ended long ago.
-    private static TimeSpan? RecordOf(JobState job, Partition partition) =>
+    private static Durations? DurationsOf(JobState job, Partition partition) =>
         job.Definition.Expect.RunsAtMost is not null
         || (job.Definition.IsLocal && job.Open.Any(open => !partition.Crontabs.HasDeclared(open.Attempts[0].Id.Node)))
             ? null
-            : DurationRecord.Of(job.Counters.Durations);
+            : job.Counters.Durations;
 
     private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
@@ -88,8 +90,10 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
             : null,
         Downstream = Downstream(job.Name, partition),
-        DurationRecord = RecordOf(job, partition),
-        Runs = (job.Definition.Expect == Expectations.None && RecordOf(job, partition) is null) || partition.Quarantine.FaultOf(job.Name) is not null
+        Durations = DurationsOf(job, partition),
+        Problem = partition.Outcomes.ProblemOf(job, now),
+        IsSettled = partition.Outcomes.IsSettled,
+        Runs = (job.Definition.Expect == Expectations.None && DurationsOf(job, partition) is null) || partition.Quarantine.FaultOf(job.Name) is not null
             ? []
             : [.. JobViews.OpenOf(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.Of(open, job.Definition, now))],
     };

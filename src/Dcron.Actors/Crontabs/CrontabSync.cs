@@ -45,7 +45,9 @@ internal sealed class CrontabSync(string host, long firstNumber)
     public CrontabReport Report(SchedulerSession current, LocalPlanner planner, OutboxHead head, bool isSaved, DateTimeOffset now)
     {
         var declares = mustDeclare || inFlight is { Declares: true } || !ReferenceEquals(current, session);
-        var declaration = declares ? new CrontabDeclaration(host, planner.Declare(Oldest(head.Results, planner))) : null;
+        var declaration = declares
+            ? new CrontabDeclaration(host, planner.Declare(Oldest(head.Results, planner))) { Inactive = planner.Inactive }
+            : null;
         // Both together might not fit a message.
         if (declares && head.Bytes > MessageSize.BatchBytes) head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
         (session, inFlight, sentAt, wait) = (current, new Flight(++number, head.Through, declares), now, RepeatAfter);
@@ -56,6 +58,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
         {
             Declaration = declaration,
             IsComplete = head.IsAll,
+            IsClockSetBack = planner.IsClockSetBack,
             Paused = isSaved ? planner.Paused : [],
         };
     }

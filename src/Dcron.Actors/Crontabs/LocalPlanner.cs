@@ -50,6 +50,10 @@ internal sealed class LocalPlanner
     /// <summary>The time of the last round. It stands still while the clock is behind it.</summary>
     public DateTimeOffset Now { get; private set; }
 
+    public bool IsClockSetBack { get; private set; }
+
+    public ImmutableArray<InactiveLine> Inactive { get; private set; } = [];
+
     public DateTimeOffset? NextWake => partition.Queue.Next;
 
     public ImmutableArray<DuplicateLine> Duplicates { get; private set; }
@@ -80,8 +84,11 @@ internal sealed class LocalPlanner
     public LocalRound Decide(IReadOnlyList<object> messages, DateTimeOffset clock)
     {
         var (jump, duplicates, isFirst) = (clock - Now, Duplicates, !hasLines);
-        Now = Instants.Later(Now, clock);
+        var resets = ClockResets.IsAhead(Now, clock) && messages.Any(message => message is CrontabOrders { ResetsClock: true });
+        Now = resets ? clock : Instants.Later(Now, clock);
+        IsClockSetBack = ClockResets.IsAhead(Now, clock);
         var round = new PartitionRound(partition, Now);
+        if (resets) Rewind(round);
         if (!isFirst && jump > MisfirePolicy.Threshold) ApplyToAll(round, decision => CatchUp(decision, jump));
         foreach (var message in messages)
         {
@@ -96,7 +103,7 @@ internal sealed class LocalPlanner
 
         round.TakeDoubts();
         round.TakeDue(partition.Queue.TakeDue(Now));
-        return new LocalRound(round, TakeResults(round), HasChanged: isFirst || round.Events.Count > 0 || !duplicates.SequenceEqual(Duplicates));
+        return new LocalRound(round, TakeResults(round), HasChanged: isFirst || resets || round.Events.Count > 0 || !duplicates.SequenceEqual(Duplicates));
     }
 
     // To this partition they are ordinary jobs. Only the scheduler must not plan them.
@@ -114,8 +121,9 @@ internal sealed class LocalPlanner
         if (!hasLines) ApplyToAll(round, decision => SettleDowntime(decision, scan.CronHasRun));
         hasLines = true;
         var lines = scan.Lines.Select(line => line.Declared).ToLookup(job => job.IsLocal);
-        onceLines = [.. lines[false]];
-        var gone = partition.Jobs.All.Select(job => job.Name).Except(lines[true].Select(job => job.Name)).Except(scan.Unreadable).ToList();
+        (onceLines, Inactive) = ([.. lines[false]], scan.Inactive);
+        var gone = partition.Jobs.All.Select(job => job.Name).Except(lines[true].Select(job => job.Name))
+            .Except(scan.Inactive.Select(line => line.Job)).ToList();
         foreach (var id in lastEnds.Keys.Where(id => partition.Jobs.Find(id) is null)) lastEnds.Remove(id);
         foreach (var id in gone) round.Remove(id);
         foreach (var job in lines[true]) round.Define(AsLocal(job, false), Now);
@@ -146,6 +154,12 @@ internal sealed class LocalPlanner
         round.Take(ready);
         var earlier = partition.Jobs.Placements.Select(placed => placed.On).Except(ready.Predecessors.Add(ready.Node.Incarnation)).ToList();
         foreach (var process in earlier) round.Take(NodeGone.WithoutWord(process));
+    }
+
+    private void Rewind(PartitionRound round)
+    {
+        lastEnds.Clear();
+        ApplyToAll(round, decision => ClockResets.Rewind(decision, Now));
     }
 
     private void ApplyToAll(PartitionRound round, Action<Decision> rule)

@@ -83,8 +83,9 @@ internal sealed class LocalPlannerActor : UntypedActor
     {
         if (isSaving || scan is null) return;
         var now = clock.Now();
+        var wasSetBack = planner.IsClockSetBack;
         var round = planner.Decide(inbox.FindAll(sync.Take), now);
-        if (round.HasChanged || records.Count > 0) sync.NoteNews();
+        if (round.HasChanged || wasSetBack != planner.IsClockSetBack || records.Count > 0) sync.NoteNews();
         var session = crontabs.Session is var current && sync.IsDue(current, now) ? current : null;
         var saved = new Saved(round, [.. records], session, new Committed(null, diskProblem));
         inbox.Clear();
@@ -133,12 +134,8 @@ internal sealed class LocalPlannerActor : UntypedActor
 
     private IEnumerable<string> OwnProblems(DateTimeOffset now)
     {
-        if (planner.Now - now > Minute)
-        {
-            yield return $"The clock was set back, so no line runs before {Instants.Text(planner.Now)}. "
-                + $"If the clock is correct now, stop the node, delete {store.StateFile} and start it";
-        }
-
+        if (planner.IsClockSetBack)
+            yield return $"The clock was set back, so no line runs before {Instants.Text(planner.Now)}. {MissReason.ClockSetBack.Remedy("").TrimEnd('.')}";
         if (diskProblem is not null) yield return diskProblem;
         if (sync.FailingSince is { } since && now - since > Minute)
             yield return $"Plain lines run, but no result has been recorded since {Instants.Text(since)}. Check the scheduler and its store";

@@ -41,8 +41,8 @@ internal sealed partial class ExecutorActor
         }
 
         // A declined attempt is tried again, which is pointless for a plain line that cannot be read.
-        if (peers.AreLocal && crontabs?.Scan?.Unreadable.Contains(ordered.Id.Execution.Job) == true)
-            why = $"the line is inactive on node {settings.NodeName}; 'dcron doctor' says why";
+        if (crontabs?.Scan?.Inactive.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is { Cause: var cause })
+            why = peers.AreLocal ? StoredReason.Inactive(settings.NodeName, cause) : StoredReason.DeclinedAsInactive(settings.NodeName, cause);
         Conclude(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at), "", 0);
     }
 }

@@ -24,7 +24,7 @@ internal sealed partial class ExecutorActor
         var (confirmers, coming) = (peers.Confirmers(), peers.Coming());
         var stamp = lease.Ask([.. confirmers.Select(AddressOf)], [.. coming.Select(AddressOf)]);
         if (!pulses.TakeDue(lease.IsValid, now, stamp)) return;
-        var queued = MayDecide ? ledger.Held + ledger.AwaitingSlot : ledger.Waiting(now);
+        var queued = (MayDecide ? ledger.Held + ledger.AwaitingSlot : ledger.Waiting(now)) + (Relayed?.LocalPulse?.Queued ?? 0);
         var capacity = ledger.Capacity.Limit;
         var request = new PulseRequest(settings.NodeName, self, stamp, now, ledger.Armed, RunningOnNode, queued)
         {

@@ -53,7 +53,11 @@ internal sealed partial class ExecutorActor
     }
 
     private IEnumerable<AttemptView> Unfinished(JobId? job) =>
-        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Concat(ledger.Unfinished(clock.Now(), job));
+        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(WithLocalQueue).Concat(ledger.Unfinished(clock.Now(), job));
+
+    // The planner arms nothing ahead, so what is armed waits in the local executor.
+    private AttemptView WithLocalQueue(AttemptView local) =>
+        local.State == AttemptState.Armed && Relayed?.LocalPulse?.Queued > 0 ? local with { State = AttemptState.Queued } : local;
 
     private NodeAttempts ShowAttempts(AskAttempts asked) => NodeAttempts.Of(Unfinished(asked.Job), asked.Max) with
     {

@@ -6,6 +6,9 @@ public interface IJobProjection
     /// <summary>The latest picture: immutable, so any thread may keep it.</summary>
     JobReadModel Current { get; }
 
+    /// <summary>As <see cref="Current"/>, but it costs the scheduler nothing, so the runs of very frequent jobs may be outdated.</summary>
+    JobReadModel Cached => Current;
+
     /// <summary>Ends when there is a later one than <paramref name="seen"/>. Pictures are made at most four times a second.</summary>
     Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel);
 

@@ -26,6 +26,8 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         }
     }
 
+    public JobReadModel Cached => latest.Picture;
+
     /// <summary>Told the number of a change that somebody waits to see.</summary>
     internal Action<long> Wanted { get; set; } = _ => { };
 

@@ -4,6 +4,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 
@@ -42,6 +43,7 @@ internal static class CrontabExchange
                    where job is not null
                    select line with { Job = job },
             ],
+            Inactive = [.. declared.Inactive.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job).Select(Admit)],
         },
         Results = report.Results with
         {
@@ -58,10 +60,13 @@ internal static class CrontabExchange
             Pauses = [.. parts.SelectMany(part => part.Pauses)],
             Executions = [.. parts.SelectMany(part => part.Executions)],
             Duplicates = [.. parts.SelectMany(part => part.Duplicates).DistinctBy(line => line.Job)],
+            ResetsClock = parts.Exists(part => part.ResetsClock),
             IsProvisional = parts.Exists(part => part.IsProvisional),
             Problems = [.. parts.SelectMany(part => part.Problems)],
         };
     }
+
+    private static InactiveLine Admit(InactiveLine line) => line with { Cause = NodeProblems.Shorten(line.Cause) };
 
     // The node counts its own revisions, which nobody can look up.
     private static ImmutableArray<AttemptRecord> RecordsOf(CrontabReport report, CrontabsAnswered[] answers) =>

@@ -83,6 +83,8 @@ internal static partial class WireMapper
     [UserMapping(Default = false), MapperIgnoreTarget(nameof(Proto.Alert.ExactKinds))]
     private static partial Proto.Alert Plain(Alert model);
 
+    private static string CodeOf(MissReason reason) => reason == MissReason.Unclassified ? "" : reason.Code();
+
     private static int NumberOf(AlertKind kind) => (int)(kind switch { AlertKind.Stalled => AlertKind.Late, AlertKind.Paused => AlertKind.Skipped, _ => kind });
 
     private static Alert ToCore(Proto.Alert alert) => new(
@@ -94,6 +96,8 @@ internal static partial class WireMapper
         Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
         Execution = alert.Execution,
         Node = alert.Node,
+        Reason = MissReasons.FromCode(alert.Reason),
+        IsOngoing = alert.IsOngoing,
         Output = alert.Output,
         Downstream = [.. alert.Downstream],
         Description = alert.Description,

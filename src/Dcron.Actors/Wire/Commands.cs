@@ -47,6 +47,9 @@ internal static partial class WireMapper
     public static partial Proto.RestartTally ToProto(this JobCommand.RestartTally model);
     public static JobCommand.RestartTally ToCore(this Proto.RestartTally command) => new(Job(command.Job));
 
+    public static partial Proto.ResetClock ToProto(this JobCommand.ResetClock model);
+    public static JobCommand.ResetClock ToCore(this Proto.ResetClock command) => new(Job(command.Job));
+
     public static partial Proto.RunJob ToProto(this JobCommand.Run model);
 
     public static JobCommand.Run ToCore(this Proto.RunJob command) =>

@@ -16,10 +16,8 @@ internal static partial class WireMapper
     public static CrontabReport ToCore(this Proto.CrontabReport report) =>
         new(report.Term, Process(report.From), report.Session, report.Number, Instant(report.Clock), Require(report.Results).ToCore())
         {
-            Declaration = report.Declaration is { } declared
-                ? new CrontabDeclaration(
-                    declared.Host, declared.Lines.Read(line => new DeclaredLine(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore())))
-                : null,
+            Declaration = report.Declaration is { } declared ? ToCore(declared) : null,
+            IsClockSetBack = report.IsClockSetBack,
             IsComplete = report.IsComplete,
             Paused = report.Paused.Read(Job),
         };
@@ -31,6 +29,7 @@ internal static partial class WireMapper
         Pauses = orders.Pauses.Read(line => new LinePause(Job(line.Job), Require(line.Pause).ToCore())),
         Executions = orders.Executions.Read(WithJobName),
         Duplicates = orders.Duplicates.Read(ToCore),
+        ResetsClock = orders.ResetsClock,
         IsProvisional = orders.IsProvisional,
         Problems = orders.Problems.Read(),
     };
@@ -40,6 +39,12 @@ internal static partial class WireMapper
 
     public static LocalState ToCore(this Proto.LocalState state) =>
         new(Instant(state.Cursor), state.Boot, state.Jobs.Read(ToCore), state.Duplicates.Read(ToCore), state.Removed.Read(ToCore));
+
+    private static CrontabDeclaration ToCore(Proto.CrontabDeclaration declared) =>
+        new(declared.Host, declared.Lines.Read(line => new DeclaredLine(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore())))
+        {
+            Inactive = declared.Inactive.Read(line => new InactiveLine(Job(line.Job), line.Cause)),
+        };
 
     private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(Job(line.Job), Job(line.Of));
 

@@ -37,7 +37,8 @@ internal static partial class WireMapper
             Followers = { view.Followers.Write(f => f.Value) },
             Waiting = { view.Waiting.Write(ToProto) },
             Backfill = view.Backfill?.ToProto(),
-            Alerts = { view.Alerts.Write(alert => new Proto.JobAlert { Kind = alert.Kind, At = Millis(alert.At), Cause = alert.Cause }) },
+            Alerts = { view.Alerts.Write(ToProto) },
+            Problem = view.Problem is { } problem ? ToProto(problem) : null,
             Recent = view.Recent.Packed,
             ConsecutiveFailures = WriteFailures(view.ConsecutiveFailures, view.Last, view.Recent),
         };
@@ -67,13 +68,18 @@ internal static partial class WireMapper
             Followers = view.Followers.Read(f => Job(f)),
             Waiting = view.Waiting.Read(ToCore),
             Backfill = view.Backfill?.ToCore(),
-            Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause)),
+            Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause) { Reason = MissReasons.FromCode(alert.Reason) }),
+            Problem = view.Problem is { } found ? new(MissReasons.FromCode(found.Reason), found.Cause) { Since = Instant(found.HasSince, found.Since) } : null,
             Recent = recent,
             ConsecutiveFailures = ReadFailures(view.ConsecutiveFailures, last, recent),
             Fault = view.HasFault ? view.Fault : null,
             CooldownUntil = Instant(view.HasCooldownUntilAt, view.CooldownUntilAt),
         };
     }
+
+    private static partial Proto.JobAlert ToProto(JobAlert model);
+
+    private static partial Proto.JobProblem ToProto(JobProblem model);
 
     /// <summary>As the scheduler tells of it.</summary>
     public static Proto.OpenExecutionView ToProto(this ExecutionView view, JobId within)

@@ -95,6 +95,7 @@ internal static class WireTable
         Row("cbf", WireMapper.ToProto, Proto.BackfillJob.Parser, WireMapper.ToCore),
         Row("cbc", WireMapper.ToProto, Proto.CancelBackfill.Parser, WireMapper.ToCore),
         Row("crt", WireMapper.ToProto, Proto.RestartTally.Parser, WireMapper.ToCore),
+        Row("crc", WireMapper.ToProto, Proto.ResetClock.Parser, WireMapper.ToCore),
         Row("rc", WireMapper.ToProto, Proto.Accepted.Parser, WireMapper.ToCore),
         Row("rx", WireMapper.ToProto, Proto.RunAccepted.Parser, WireMapper.ToCore),
         Row("rn", WireMapper.ToProto, Proto.NotFound.Parser, WireMapper.ToCore),

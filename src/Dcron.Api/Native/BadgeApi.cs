@@ -1,16 +1,13 @@
 using System.Net;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Application.Health;
 using Dcron.Core.Causes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Health;
+using Dcron.Core.Findings;
 using Dcron.Core.Identity;
-using Dcron.Core.Night;
 
 namespace Dcron.Api.Native;
 
@@ -18,7 +15,7 @@ namespace Dcron.Api.Native;
 internal static class BadgeApi
 {
     private const string Svg = "image/svg+xml";
-    private const string Grey = "#57617a";
+    private const string Grey = "#57617a", Amber = "#a04a00", Red = "#c81e1e";
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -33,47 +30,43 @@ internal static class BadgeApi
             .Answers(200, "Badge", type: Svg);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs, JobWarner warner)
+    private static async Task<IResult> ShowAsync(HttpContext http, CallerContext access, CallerViews sights, HealthReader reader)
     {
         var query = new QueryReader(http.Request, "label");
         var label = NightApi.ReadLabel(query);
         if (query.Refusal is { } refusal) return refusal;
+        return await DrawAsync(label, access.Demand(Right.See), sights, reader, http.RequestAborted);
+    }
 
-        var picture = await jobs.FreshAsync(http.RequestAborted);
-        if (picture.StaleSince is not null) return Draw(label, "no scheduler", "#a04a00");
-        if (await TryShowClusterAsync(client, http.RequestAborted) is not { } cluster) return Draw(label, "no scheduler", "#a04a00");
-        if (cluster.Stalls is { IsEmpty: false }) return Draw(label, "stalled", "#c81e1e");
-        var health = JobsHealth.Of(picture.Jobs.Where(job => label?.IsOn(job.Definition) != false), warner.BlockersOf(cluster.Members));
+    private static async Task<IResult> DrawAsync(JobLabel? label, Caller caller, CallerViews sights, HealthReader reader, CancellationToken cancel)
+    {
+        var (sight, others) = (sights.Of(caller), (await reader.ReadAsync(caller, cancel)).BesidesJobs(isOfLabel: label is not null));
+        if (others is [{ Severity: Severity.Critical } first, ..])
+        {
+            var isSilent = others.Any(one => one.Code == "no-response");
+            return isSilent ? Draw(label, "no scheduler", Amber) : Draw(label, first.Check == "work" ? "stalled" : "unhealthy", Red);
+        }
+
+        var jobs = (await sight.Jobs.FreshAsync(cancel)).Jobs.Where(job => label?.IsOn(job.Definition) != false);
+        var health = JobsHealth.Of(jobs, await sight.Warner.ReadBlockersAsync(cancel));
         return health switch
         {
-            { Failing: [{ Fate: Fate.Unknown }, ..] } => Draw(label, $"{health.Failing.Length:N0} of {health.Total:N0} unreported", "#a04a00"),
-            { Failing.Length: > 0 and var failing } => Draw(label, $"{failing:N0} of {health.Total:N0} failing", "#c81e1e"),
+            { Failing: [{ IsUnreported: true }, ..] } => Draw(label, $"{health.Failing.Length:N0} of {health.Total:N0} unreported", Amber),
+            { Failing.Length: > 0 and var failing } => Draw(label, $"{failing:N0} of {health.Total:N0} failing", Red),
+            _ when !others.IsEmpty => Draw(label, "degraded", Amber),
             { Well: 0 } => Draw(label, health.Total == 0 ? "no jobs" : "paused", Grey),
             _ => Draw(label, $"{health.Well:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""), "#167a3b"),
         };
     }
 
-    private static async Task<ClusterView?> TryShowClusterAsync(IDcronClient client, CancellationToken cancel)
-    {
-        try
-        {
-            return await client.ShowClusterAsync(cancel);
-        }
-        catch (SchedulerUnavailableException)
-        {
-            return null;
-        }
-    }
-
     // An image in somebody else's page cannot show a token.
-    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights)
+    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights, HealthReader reader)
     {
         var query = new QueryReader(http.Request, "label");
         var label = NightApi.ReadLabel(query);
         if (query.Refusal is { } refusal) return refusal;
         if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString())) return Draw(null, "not public", Grey);
-        var sight = sights.Of(Caller.Anybody with { Role = Role.Viewer, Labels = [asked] });
-        return await ShowAsync(http, sight.Client, sight.Jobs, sight.Warner);
+        return await DrawAsync(label, Caller.Anybody with { Role = Role.Viewer, Labels = [asked] }, sights, reader, http.RequestAborted);
     }
 
     private static IResult Draw(JobLabel? label, string state, string colour)

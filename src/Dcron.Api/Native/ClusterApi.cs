@@ -3,6 +3,8 @@ using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Jobs;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
@@ -10,10 +12,26 @@ namespace Dcron.Api.Native;
 /// <summary>The cluster: who schedules, since when, who did before, and who is a member.</summary>
 internal static class ClusterApi
 {
-    public static void Map(IEndpointRouteBuilder api) =>
+    public static void Map(IEndpointRouteBuilder api)
+    {
         api.MapGet("/cluster", ShowAsync).Needs(Right.See)
             .Describe("showCluster", "Returns the active scheduler, the start of its term, and the cluster members.")
             .Answers(200, "Cluster");
+        api.MapPost("/cluster/reset-clock", ResetClockAsync).Needs(Right.Administer)
+            .Describe("resetClock", """
+                Schedules the jobs that a wrong clock has moved far ahead from the present time again. Due times that ran under the wrong clock
+                run again when they come. Other jobs are not affected.
+                """)
+            .Answers(200, "ClockReset");
+    }
+
+    private static async Task<IResult> ResetClockAsync(HttpContext http, JobService service, IJobProjection jobs)
+    {
+        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        var reset = await service.ResetClockAsync((await jobs.LatestAsync(http.RequestAborted)).Jobs, http.RequestAborted);
+        return JsonAnswer.Of(new ClockResetResponse(reset.Names()));
+    }
 
     private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs)
     {

@@ -24,7 +24,7 @@ internal static class JobListApi
         Parameter.Word("state", "Filter by state.", JobView.States),
         Parameter.Word("outcome", "Filter by the outcome of the latest execution.", Enum.GetNames<Outcome>()),
         Parameter.OfText("node", "Only jobs with an attempt armed or running on this node.", "a"),
-        Parameter.Flag("blocked", "Only enabled jobs that have no working node, lack an upstream job, or are unreported crontab lines."),
+        Parameter.Flag("blocked", "Only enabled jobs that are not running, for example for lack of a node or because of an error in their crontab."),
         Parameter.Word(
             "sort",
             "`next` sorts by next due time, `last` by when the latest execution finished, and `state` puts jobs that need attention first. " +
@@ -46,7 +46,7 @@ internal static class JobListApi
 
         var jobs = await JobReads.AllAsync(http, projection, clock);
         if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
-            wanted = wanted with { Where = job => blockers.Why(job) is not null };
+            wanted = wanted with { Where = job => blockers.Find(job) is not null };
         var found = jobs.Select(wanted, after, limit);
         var next = found.Next is { } rest ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}")) : null;
         var warnings = await warner.ReadStoredAsync(http.RequestAborted);

@@ -51,7 +51,7 @@ internal static class ScheduleApi
 
         if (await client.FindJobAsync(job, http.RequestAborted) is not { } view) return ApiProblem.NotFound(job);
         var definition = view.Definition;
-        return JsonAnswer.List(Take(definition.NextDue, from, count, http.RequestAborted).Select(definition.DueTimeAt));
+        return JsonAnswer.List(Take(definition.NextDue, from, count, http.RequestAborted).Select(view.DueTimeAt));
     }
 
     private static IResult Preview(HttpContext http, TimeProvider clock)

@@ -1,15 +1,19 @@
 using Dcron.Actors.Client;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Access;
+using Dcron.Application.Health;
 using Dcron.Contracts.Responses;
+using Dcron.Core.Findings;
 using Dcron.Core.History;
+using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 
 /// <summary>Why did a job run, or not?</summary>
 internal static class WhyApi
 {
-    public static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
+    public static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, JobWarner warner, TimeProvider clock)
     {
         if (PathNames.Refuse(name, out JobId job) is { } badName) return badName;
         var query = new QueryReader(http.Request, "at", "from", "to");
@@ -22,7 +26,7 @@ internal static class WhyApi
         try
         {
             return await client.WhyAsync(job, question, http.RequestAborted) is { } answer
-                ? JsonAnswer.Of(ToResponse(answer))
+                ? JsonAnswer.Of(ToResponse(answer, await warner.ReadBlockersAsync(http.RequestAborted)))
                 : ApiProblem.NotFound(job);
         }
         catch (TooManyDueTimesException)
@@ -32,7 +36,10 @@ internal static class WhyApi
         }
     }
 
-    private static WhyResponse ToResponse(WhyAnswer answer) => new(
+    private static WhyResponse ToResponse(WhyAnswer answer, JobBlockers blockers) => new(
         answer.Job.Definition.Name.Value, answer.Job.Definition.Schedule.Text, answer.Job.Definition.Schedule.TimeZone ?? "UTC", answer.Next, answer.Now,
-        answer.At, answer.NothingDue, [.. answer.Entries.Select(entry => entry.ToResponse())]);
+        answer.At, answer.NothingDue, [.. answer.Entries.Select(entry => entry.ToResponse())])
+    {
+        Finding = JobFindings.Of(answer.Job, blockers.Find(answer.Job))?.Finding.ToResponse(),
+    };
 }

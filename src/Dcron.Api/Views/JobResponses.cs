@@ -30,6 +30,11 @@ internal static class JobResponses
 
     public static DueTimeResponse DueTimeAt(this JobDefinition job, DateTimeOffset due) => new(due, job.StartOf(due), job.WhyExcluded(due));
 
+    public static DueTimeResponse DueTimeAt(this JobView job, DateTimeOffset due) =>
+        job.Definition.DueTimeAt(due) is var time && time.Excluded is null && due < job.CooldownUntil
+            ? time with { Excluded = $"cooldown until {Instants.Text(job.CooldownUntil.Value)}" }
+            : time;
+
     /// <param name="plan">What was found when the backfill was requested; null: it is only shown.</param>
     public static BackfillResponse ToResponse(this Backfill backfill, BackfillPlan? plan = null) => new(
         backfill.Id, StateOf(backfill), backfill.From, backfill.To, backfill.MaxParallel, backfill.Total, backfill.Left.Length, backfill.Running,

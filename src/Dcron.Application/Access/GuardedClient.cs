@@ -230,6 +230,7 @@ public sealed partial class GuardedClient(
         JobCommand.Backfill => "job.backfill",
         JobCommand.CancelBackfill => "job.cancel-backfill",
         JobCommand.RestartTally => "job.delete-history",
+        JobCommand.ResetClock => "job.reset-clock",
         _ => throw new ArgumentOutOfRangeException(nameof(command), command.GetType().Name, "This command has no name."),
     };
 }

@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
@@ -29,7 +30,7 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
         var known = await NodesAsync(cancel);
         var warnings = JobWarnings.Of(job.Demand, job.Schedule, known, Exists).AddRange(JobWarnings.OfOldExecutors(job, known));
-        return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
+        return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work), .. HealthOf(jobs.Current.Find(job.Name))];
 
         // Only the stored job's parents count, so that a preview cannot probe for the names of hidden jobs.
         bool Exists(JobId name) => parents.Any(parent => parent?.Definition.Name == name)
@@ -55,7 +56,8 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         {
             var job = view.Definition;
             var warnings = job.Crontab is null ? warn(job.Demand, job.Schedule) : JobWarnings.OfWatched(view, availability);
-            return [.. warnings, .. JobWarnings.OfOldExecutors(job, known), .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
+            warnings = warnings.AddRange(JobWarnings.OfOldExecutors(job, known)).AddRange(WarnIfPassed(job.Name, job.Schedule));
+            return [.. warnings, .. SecretReferences.Warnings(job.Work), .. HealthOf(view)];
         };
     }
 
@@ -78,6 +80,12 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     /// <summary>Of a one-off job whose time had passed when it was saved.</summary>
     public ImmutableArray<string> WarnIfPassed(JobId job, Schedule schedule) =>
         schedule is OnceSchedule ? OneOffs.Warnings(schedule, jobs.Current.Find(job), clock.GetUtcNow()) : [];
+
+    // A list shows a failed run as the last outcome, and a pause or quarantine as the state.
+    private static IEnumerable<string> HealthOf(JobView? job) =>
+        job is { Pause: null, Fault: null } && JobFindings.Of(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
+            ? [$"health: {finding.Cause}"]
+            : [];
 
     private async Task<ImmutableArray<NodeView>> NodesAsync(CancellationToken cancel)
     {

@@ -43,7 +43,11 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     }
 
     private IEnumerable<(JobDefinition Job, Pause? Pause)> Planned(JobId? job, CalendarCatalogue known) =>
-        Views(job).Where(v => v.Fault is null).Select(v => (v.Definition.Bind(known), v.Pause));
+        Views(job).Where(v => v.Fault is null).Select(v => (v.Definition.Bind(known), WithCooldown(v)));
+
+    // For a plan, a cooldown is a pause with an end.
+    private static Pause? WithCooldown(JobView job) =>
+        job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until) ? new Pause(job.UpdatedAt, "") { Until = until } : job.Pause;
 
     private IEnumerable<JobView> Views(JobId? job) => job is not { } name ? jobs.Current.Jobs : jobs.Current.Find(name) is { } one ? [one] : [];
 

@@ -46,11 +46,12 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
         return (tests, tests.IsEmpty ? WhyNone(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
-    // Any other skip comes from a dependency, and its cause names upstream jobs.
+    // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason, and had no other kind of skip than these.
     internal static Alert WithoutOthers(Alert alert) => alert with
     {
         Downstream = [],
-        Cause = alert.Kind == AlertKind.Skipped && !StoredReason.IsMisfire(alert.Cause) && !OverlapStreak.IsDescription(alert.Cause)
+        Cause = alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream or MissReason.Unclassified }
+            && !StoredReason.IsMisfire(alert.Cause) && !OverlapStreak.IsDescription(alert.Cause)
             ? "an upstream job did not meet the dependency condition"
             : alert.Cause,
     };

@@ -5,7 +5,7 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Calls an address for as long as scheduler and store work: when all nodes are down, only somebody outside can raise the alarm.</summary>
+/// <summary>Calls an address for as long as due work can start: when all nodes are down, only somebody outside can raise the alarm.</summary>
 public sealed partial class Heartbeat(
     Reloadable<AlertSettings> settings, HttpSender http, IServiceProvider services, TimeProvider clock, ILogger<Heartbeat> log)
     : BackgroundService
@@ -20,7 +20,7 @@ public sealed partial class Heartbeat(
             try
             {
                 if (settings.Value.Heartbeat is not { } url) continue;
-                if (await probe.LookAsync(stoppingToken) is not { Scheduler: null, Store: null } || !probe.IsSpokesman) continue;
+                if (await probe.LookAsync(stoppingToken) is not { Scheduler: null, Store: null, IsStalled: false } || !probe.IsSpokesman) continue;
                 var receipt = await http.SendAsync(new HttpTarget { Url = url, Method = HttpMethod.Get }, [], null, stoppingToken);
                 AlertMeters.Beat(receipt.State == DeliveryState.Delivered);
                 if (receipt.State != DeliveryState.Delivered) Missed(log, receipt.Detail);

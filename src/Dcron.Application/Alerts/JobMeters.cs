@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Dcron.Actors.Projection;
 using Dcron.Application.Access;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
-using Dcron.Core.Night;
 
 namespace Dcron.Application.Alerts;
 
@@ -46,7 +46,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
         var blockers = warner.LatestBlockers();
         return latest = new Sample(
             clock.GetTimestamp(),
-            Measure(job => JobsHealth.IsPausedOnPurpose(job) ? null : JobsHealth.ProblemOf(job, blockers.Why(job)) is null ? 1 : 0),
+            Measure(job => HealthOf(job, blockers.Find(job))),
             Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
             Measure(job => job.Counters.Durations.Last?.TotalSeconds));
 
@@ -58,6 +58,9 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
                select new Measurement<double>(value.Value, new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value)),
         ];
     }
+
+    private static double? HealthOf(JobView job, JobProblem? blocker) =>
+        JobFindings.IsStoppedOnPurpose(job, blocker) ? null : JobFindings.Of(job, blocker) is null ? 1 : 0;
 
     private sealed record Sample(long TakenAt, Measurement<double>[] Health, Measurement<double>[] LastSuccess, Measurement<double>[] LastDuration);
 }

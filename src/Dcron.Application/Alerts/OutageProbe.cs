@@ -12,7 +12,11 @@ namespace Dcron.Application.Alerts;
 
 /// <summary>What is wrong with the cluster as one node sees it; each null: nothing that it knows.</summary>
 /// <param name="Warning">Of a store that still serves.</param>
-public sealed record Outage(string? Scheduler, string? Store, string? Warning);
+public sealed record Outage(string? Scheduler, string? Store, string? Warning)
+{
+    /// <summary>A whole node, or the scheduler, does not start due work.</summary>
+    public bool IsStalled { get; init; }
+}
 
 /// <summary>Finds out whether scheduler and store are there.</summary>
 public sealed class OutageProbe(
@@ -43,7 +47,7 @@ public sealed class OutageProbe(
         {
             var cluster = await client.ShowClusterAsync(cancel);
             var journal = cluster.PartitionsDown == 0 ? null : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal";
-            return new Outage(null, await reading ?? journal, warning);
+            return new Outage(null, await reading ?? journal, warning) { IsStalled = cluster.Stalls?.Any(stall => stall.StopsNode) == true };
         }
         catch (SchedulerUnavailableException)
         {

@@ -6,12 +6,15 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 
 namespace Dcron.Application.Jobs;
 
 /// <summary>The use cases for jobs that take more than one plain command of the <see cref="GuardedClient"/>.</summary>
 public sealed class JobService(GuardedClient client, CallerContext access)
 {
+    private const int ResetsAtOnce = 100;
+
     /// <summary>A rerun inherits the values of the execution that it replaces, unless it sets them.</summary>
     public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
     {
@@ -32,6 +35,20 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         var suffix = RunSuffix.Manual();
         return ChangeRun.Of(jobs, job => job.Value, job => client.SendAsync(new JobCommand.Run(job, suffix) { By = by }, CancellationToken.None));
+    }
+
+    /// <summary>Resets the jobs that a wrong clock has moved far ahead, and returns them.</summary>
+    public async Task<List<JobId>> ResetClockAsync(IReadOnlyList<JobView> jobs, CancellationToken cancel)
+    {
+        List<JobId> reset = [];
+        var affected = jobs.Where(job => job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.Cursor, access.Now));
+        foreach (var some in affected.Select(job => job.Definition.Name).Chunk(ResetsAtOnce))
+        {
+            var replies = await Task.WhenAll(some.Select(job => client.SendAsync(new JobCommand.ResetClock(job), cancel)));
+            reset.AddRange(some.Where((_, index) => replies[index] is JobReply.Accepted { Change: JobChange.Updated }));
+        }
+
+        return reset;
     }
 
     public Task<JobReply> KillAsync(ExecutionId execution, OperatorNote note, CancellationToken cancel)

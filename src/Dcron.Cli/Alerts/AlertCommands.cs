@@ -25,7 +25,7 @@ internal static class AlertCommands
                 await session.Api.GetAlertStatusAsync(cancel),
                 status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
                 status => PrintStatus(session.Terminal, status));
-            if (session.ForPeople) ChannelFindings.Note(session.Terminal, await ChannelFindings.ReadAsync(session.Api, cancel));
+            if (session.ForPeople) await ServerFindings.NoteChannelsAsync(session, cancel);
         });
 
     private static Verb List(GlobalOptions options)

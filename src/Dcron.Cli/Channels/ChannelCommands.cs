@@ -36,8 +36,8 @@ internal static class ChannelCommands
                 foreach (var one in channels) grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
                 if (grid.Count == 0) session.Terminal.Note("No channels found. Add one with 'dcron channel set NAME type=slack --ask url'.");
                 else grid.Print(session.Terminal);
-                ChannelFindings.Note(session.Terminal, ChannelFindings.Of([.. channels]));
             });
+            if (session.ForPeople && answer.Any(item => item.Value.Status != "ok")) await ServerFindings.NoteChannelsAsync(session, cancel);
         });
 
     private static Verb Show(GlobalOptions options)

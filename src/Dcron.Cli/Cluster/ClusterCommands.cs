@@ -17,10 +17,19 @@ internal static class ClusterCommands
         ClusterStatus.Tail(options),
         Pause(options),
         Resume(options),
+        ResetClock(options),
         ClusterOrders.Leave(options),
         ClusterOrders.Down(options),
         ClusterOrders.DownUnreachable(options),
         ClusterOrders.Handover(options));
+
+    private static Verb ResetClock(GlobalOptions options) => new(
+        "reset-clock",
+        "Resumes the jobs that stopped because the clock was set back. Due times that ran under the wrong clock will run again.",
+        "dcron cluster reset-clock",
+        options,
+        async (_, session, cancel) => session.Print(await session.Api.ResetClockAsync(cancel), reset => reset.Jobs, reset =>
+            session.Terminal.Out.WriteLine(reset.Jobs.Count == 0 ? "no job is ahead of the clock" : $"reset {NameList.Some(reset.Jobs)}")));
 
     private static Verb Show(GlobalOptions options) => new(
         "show",

@@ -1,8 +1,8 @@
 using Dcron.Cli.Commands;
-using Dcron.Cli.Doctor;
 using Dcron.Cli.Events;
 using Dcron.Cli.Output;
 using Dcron.Contracts.Responses;
+using Dcron.Core.Health;
 
 namespace Dcron.Cli.Cluster;
 
@@ -43,7 +43,7 @@ internal static class ClusterStatus
         facts.Add("previous", piped: "before",
             string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
         facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
-        facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(ClusterFindings.SummaryOf)));
+        facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummaryOf)));
         facts.Add("not up", piped: "away", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
         facts.Add("downed", piped: "taken out", string.Join('\n', TakenOut(cluster)));
         facts.Add("drained", string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name)));
@@ -75,4 +75,7 @@ internal static class ClusterStatus
             foreach (var member in seen.Members?.Where(member => member.Value != "up") ?? []) yield return $"{seen.By} sees {member.Key} as {member.Value}";
         }
     }
+
+    private static string SummaryOf(ClusterStall stall) =>
+        new Stall(stall.Node, stall.Cause, default, stall.Detail, [.. stall.Jobs.Select(job => JobId.Of(job))]).Summary;
 }

@@ -62,7 +62,9 @@ internal static class JobWhy
         var next = answer.Next is { } due ? $"next due {due.Text()}" : "no upcoming due time";
         terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         var reasons = answer.NotNow;
-        terminal.Out.WriteLine(reasons.Count == 0 ? "Nothing is blocking this job." : "Currently blocked by:");
+        if (reasons.Count > 0) terminal.Out.WriteLine("Currently blocked by:");
+        else if (answer.Finding is { } found) terminal.Out.WriteLine(Shown($"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}"));
+        else terminal.Out.WriteLine("Nothing is blocking this job.");
         foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
     }
 

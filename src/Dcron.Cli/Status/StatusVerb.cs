@@ -3,12 +3,11 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Status;
 
-/// <summary>A one-screen health summary. The verdict comes from the checks of <c>dcron doctor</c>, so the two agree.</summary>
+/// <summary>A one-screen health summary. It shows the problems among the findings of <c>dcron doctor</c>.</summary>
 internal static class StatusVerb
 {
     private const string Unhealthy = "unhealthy";
@@ -28,36 +27,18 @@ internal static class StatusVerb
 
     private static async Task<Report> ReadAsync(Session session, CancellationToken cancel)
     {
-        var (api, findings) = (session.Api, new List<Finding>());
-        try
-        {
-            await foreach (var finding in new DoctorChecks(api, session.Terminal.Clock) { SkipsJobs = true }.RunAsync(cancel)) findings.Add(finding);
-        }
-        catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: not null })
-        {
-            // The node is up, but has no active scheduler to ask.
-            findings.Add(Finding.Bad("scheduler", failure.Message, ""));
-        }
-
-        findings.RemoveAll(finding => finding.IsAdvice);
-        if (findings is [{ Check: "endpoint", Status: Finding.Fail } unreachable]) throw Failure.Unreachable(unreachable.What);
-        if (findings.Exists(finding => finding is { Check: "scheduler", Status: Finding.Fail })) return new(api.Connection.Endpoint, findings, null, null);
+        var (api, findings) = (session.Api, (await ServerFindings.ReadAsync(session, cancel)).Rows);
+        if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable]) throw Failure.Unreachable(unreachable.What);
+        if (findings.Exists(finding => finding is { Check: "scheduler", Status: CheckRow.Fail })) return new(api.Connection.Endpoint, findings, null, null);
 
         var cluster = (await TryAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
-        if (cluster?.Pauses.FirstOrDefault(pause => string.IsNullOrEmpty(pause.Label)) is { } all)
-            findings.Add(Finding.Doubtful("pause", $"All jobs are paused {PauseOptions.Line(all)}", "Run 'dcron cluster resume' to resume them."));
-        if (await TryAsync("jobs", () => api.CountJobsAsync(new JobFilter { Blocked = true }, cancel), findings) is > 0 and var blocked)
-            findings.Add(Finding.Doubtful("jobs", $"{blocked} blocked or unreported", "Run 'dcron job list --blocked' for the causes."));
         var firing = (await TryAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
-        if (firing > 0) findings.Add(Finding.Doubtful("alerts", $"{firing} firing", "Run 'dcron alert status' to list them."));
-        var channels = await TryAsync("channels", () => ChannelFindings.ReadAsync(api, cancel), findings);
-        findings.AddRange(channels?.Where(finding => !finding.IsAdvice) ?? []);
         var queue = await TryAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
         return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
     }
 
     // What has been found so far is worth showing even if one more request fails.
-    private static async Task<T?> TryAsync<T>(string check, Func<Task<T>> read, List<Finding> findings)
+    private static async Task<T?> TryAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
     {
         try
         {
@@ -65,8 +46,8 @@ internal static class StatusVerb
         }
         catch (Failure failure)
         {
-            // A release without alerts or a queue answers 404, and one without a filter 400.
-            if (failure.Status is not (400 or 404)) findings.Add(Finding.Doubtful(check, failure.Message, ""));
+            // A release without alerts or a queue answers 404.
+            if (failure.Status != 404) findings.Add(CheckRow.Of(check, "no-response", "warning", failure.Message));
             return default;
         }
     }
@@ -90,7 +71,7 @@ internal static class StatusVerb
         }
 
         if (report.FiringAlerts is { } firing) facts.Add("alerts", $"{firing} firing");
-        foreach (var problem in report.Problems) facts.Add(problem.Status == Finding.Fail ? "problem" : "warning", $"{problem.Check}: {problem.Text}");
+        foreach (var problem in report.Problems) facts.Add(problem.Status == CheckRow.Fail ? "problem" : "warning", $"{problem.Check}: {problem.Text}");
         facts.Print(terminal);
     }
 
@@ -108,19 +89,19 @@ internal static class StatusVerb
 
         if (report.FiringAlerts is { } firing) json.WriteNumber("firingAlerts", firing);
         json.WritePropertyName("problems");
-        DoctorVerb.Write(json, report.Problems);
+        CheckRow.Write(json, report.Problems);
         json.WriteEndObject();
     }
 
-    private sealed record Report(string Endpoint, List<Finding> Findings, ClusterResponse? Cluster, int? FiringAlerts)
+    private sealed record Report(string Endpoint, List<CheckRow> Findings, ClusterResponse? Cluster, int? FiringAlerts)
     {
         /// <summary>Held back by a concurrency limit. They have no node yet, so no node counts them as queued.</summary>
         public int Waiting { get; init; }
 
         /// <summary>Failures first.</summary>
-        public List<Finding> Problems { get; } = [.. Findings.Where(one => one.Status != Finding.Good).OrderBy(one => one.Status != Finding.Fail)];
+        public List<CheckRow> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.Fail)];
 
-        public string Status => Problems is [] ? "healthy" : Problems[0].Status == Finding.Fail ? Unhealthy : "degraded";
+        public string Status => Problems is [] ? "healthy" : Problems[0].Status == CheckRow.Fail ? Unhealthy : "degraded";
 
         public int NodesUp => Cluster?.Members.Count(node => node.Status == "up") ?? 0;
     }

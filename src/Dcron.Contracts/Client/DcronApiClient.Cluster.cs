@@ -7,6 +7,11 @@ public sealed partial class DcronApiClient
 {
     public Task<Response<ClusterResponse>> GetClusterAsync(CancellationToken cancel = default) => GetAsync<ClusterResponse>("api/cluster", cancel);
 
+    public Task<Response<FindingsResponse>> GetFindingsAsync(CancellationToken cancel = default) => GetAsync<FindingsResponse>("api/findings", cancel);
+
+    public Task<Response<ClockResetResponse>> ResetClockAsync(CancellationToken cancel = default) =>
+        PostLongAsync<ClockResetResponse>("api/cluster/reset-clock", null, cancel);
+
     public Task<Response<PauseResponse>> PauseClusterAsync(PauseRequest? pause = null, CancellationToken cancel = default) =>
         PostAsync<PauseResponse>("api/cluster/pause", BodyOf(pause), cancel);
 

@@ -78,14 +78,32 @@ public sealed record NotPaused(string Change = "none");
 
 public sealed record HealthResponse(
     [AllowedValues("ok", "failed")] string Status,
-    [Description("`cluster`, `scheduler` and `journal` decide readiness. `settings` (mismatch between nodes), `history` (failing writes), `work` (a "
-        + "stall) and `store` (etcd needs attention) only warn. `format` says whether an upgrade can be rolled back.")]
+    [Description("`cluster`, `scheduler` and `journal` decide readiness. `settings` (mismatch between nodes), `history` (failing writes), `work` (jobs "
+        + "are not running) and `store` (etcd needs attention) only warn. `format` says whether an upgrade can be rolled back.")]
     IReadOnlyDictionary<string, HealthCheckItem> Checks);
 
 public sealed record HealthCheckItem(
     [AllowedValues("ok", "warning", "failed")] string Status,
     string Detail,
     [OmitEmpty, Description("True if the warning means that jobs are not running.")] bool Critical);
+
+[Description("The results of all health checks, as far as the caller may see them.")]
+public sealed record FindingsResponse(
+    [AllowedValues("healthy", "degraded", "unhealthy"), Description("`degraded` with a warning, `unhealthy` with a critical finding.")] string Status,
+    [Description("The release of the node that responded.")] string Version,
+    [Description("The critical finding that best explains the others; null if there is none.")] FindingResponse? RootCause,
+    [Description("At most ten jobs for each code; a finding with the code `more-jobs` stands for the rest.")] IReadOnlyList<FindingResponse> Findings);
+
+public sealed record FindingResponse(
+    [Description("The check of `dcron doctor`, such as `work`.")] string Check,
+    [Description("Such as `line-inactive`. Later releases may add codes.")] string Code,
+    [AllowedValues("ok", "advice", "warning", "critical")] string Severity,
+    [Description("`cluster`, `node/NAME`, `job/NAME` or `channel/NAME`.")] string Subject,
+    string Cause,
+    [Description("Empty if nothing needs doing, or if the cause says what.")] string Remedy,
+    DateTimeOffset? Since);
+
+public sealed record ClockResetResponse([Description("The jobs that are scheduled from the present time again.")] IReadOnlyList<string> Jobs);
 
 [Description("A group of operator commands.")]
 public sealed record OpsPaletteResponse(string Name, string Description, IReadOnlyList<OpsCommandItem> Commands);

@@ -126,7 +126,11 @@ public sealed record WhyResponse(
     IReadOnlyList<string> NotNow,
     [Description("The requested point in time.")] DateTimeOffset? At,
     [Description("Why nothing was due at that time.")] IReadOnlyList<string> NothingDue,
-    IReadOnlyList<AccountingEntryResponse> Items);
+    IReadOnlyList<AccountingEntryResponse> Items)
+{
+    [OmitEmpty, Description("The job's finding, as in `/api/findings`; absent if it has none.")]
+    public FindingResponse? Finding { get; init; }
+}
 
 public sealed record QueueResponse(IReadOnlyList<QueueLimit> Limits, IReadOnlyList<QueueItem> Items, [Schema("Next")] string? Next);
 

@@ -27,7 +27,7 @@ public sealed record JobResponse(
     [OmitEmpty, Description("Problems that prevent the job from working as defined. Each starts with the field name: `work` (a secret is used where "
         + "it is unsafe or not substituted), `target` (no node can run it), `after` (an upstream job is missing) or `schedule` "
         + "(the expression means something else in AWS, Quartz or classic cron, or its only time had passed when it was saved). "
-        + "`crontab` means that the node of a watched line has not reported its runs.")]
+        + "`crontab` means that the node of a watched line has not reported its runs, and `health` that runs are missed or breach an SLA.")]
     IReadOnlyList<string> Warnings,
     [OmitEmpty, AllowedValues("none", "created", "updated"), Description("Only after a PUT, pause or resume. `none`: nothing changed.")] string? Change,
     [OmitEmpty, Schema("Unreached")] IReadOnlyList<string> Unreached) : DocumentResponse;

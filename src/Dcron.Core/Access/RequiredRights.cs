@@ -12,6 +12,7 @@ public static class RequiredRights
         JobCommand.Run { Overrides: var given } when given == given.OnlyInputs() => Right.Operate,
         JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
         JobCommand.Backfill or JobCommand.CancelBackfill or JobCommand.MarkSucceeded => Right.Operate,
+        JobCommand.ResetClock => Right.Administer,
         _ => Right.Edit,
     };
 

@@ -58,6 +58,12 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Of a recovery: nothing was repaired, but the job or its SLA no longer exists.</summary>
     public bool IsClosed { get; init; }
 
+    /// <summary>Why a due time did not run, for an alert about that.</summary>
+    public MissReason Reason { get; init; }
+
+    /// <summary>It reports a <see cref="Jobs.JobProblem"/>, and so ends with that condition instead of with the next success.</summary>
+    public bool IsOngoing { get; init; }
+
     /// <summary>Of a firing alert.</summary>
     public Acknowledgement? Acknowledged { get; init; }
 
@@ -91,6 +97,8 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     };
 
     internal bool Has(ImmutableArray<JobLabel> labels) => labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
+
+    internal bool HasAudienceOf(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
 
     /// <summary>As it is stored: a job's labels alone may be megabytes.</summary>
     internal Alert Shortened()

@@ -42,6 +42,7 @@ public static class AlertWords
             (AlertKind.Failed, false) => $"{job} failed",
             (AlertKind.Lost, false) => $"{job} {were} lost",
             (AlertKind.NoNode, false) => $"{job} {have} no eligible node",
+            (AlertKind.Skipped, false) when alert.IsOngoing => $"{job} {are} not running",
             (AlertKind.Skipped, false) => $"{job} did not run",
             (AlertKind.Paused, false) => $"{job} {were} paused automatically",
             (AlertKind.Paused, true) => $"{job} {were} resumed",

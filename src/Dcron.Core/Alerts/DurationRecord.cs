@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Alerts;
@@ -5,19 +6,25 @@ namespace Dcron.Core.Alerts;
 /// <summary>The default limit for a job without <c>expect.runsAtMost</c>: far longer than it has ever needed to succeed.</summary>
 public static class DurationRecord
 {
-    /// <summary>A short job that meets a busy machine easily takes several times as long.</summary>
-    public static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
+    /// <summary>No shorter run exceeds the limit.</summary>
+    public static readonly TimeSpan Shortest = TimeSpan.FromMinutes(1);
 
     private const int Factor = 3, LeastSamples = 5;
-    private const string Comparison = "its longest successful run took";
+    private const string Comparison = "its longest successful run took", Outlasted = "three later runs have become due";
 
-    /// <returns>Null: too few runs are known.</returns>
-    public static TimeSpan? Of(Durations durations) => durations.Samples < LeastSamples ? null : durations.Longest;
+    // A short job that meets a busy machine easily takes several times as long.
+    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
 
-    public static bool IsExceeded(TimeSpan? record, TimeSpan? length) => length > Factor * record && length > record + Margin;
+    /// <summary>Why a run that has lasted this long exceeds the limit; null: it does not. Without a baseline, the schedule is the measure.</summary>
+    public static string? WhyExceeded(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
+    {
+        if (durations is not { Longest: var longest } known || length is not { } ran || ran <= Shortest || ran <= Factor * longest) return null;
+        var why = known.Samples >= LeastSamples ? ran > longest + Margin ? $"{Comparison} {AlertWords.Rounded(longest)}" : null
+            : DueTimes.AreOutlasted(job, now - ran, now) ? Outlasted
+            : null;
+        return why is null ? null : $"it was still running after {AlertWords.Rounded(ran)}; {why}";
+    }
 
-    internal static string Describe(TimeSpan record, TimeSpan length) =>
-        $"it was still running after {AlertWords.Rounded(length)}; {Comparison} {AlertWords.Rounded(record)}";
-
-    internal static bool Raised(Alert alert) => alert.Kind == AlertKind.TooLong && alert.Cause.Contains(Comparison, StringComparison.Ordinal);
+    internal static bool Raised(Alert alert) => alert.Kind == AlertKind.TooLong
+        && (alert.Cause.Contains(Comparison, StringComparison.Ordinal) || alert.Cause.EndsWith(Outlasted, StringComparison.Ordinal));
 }

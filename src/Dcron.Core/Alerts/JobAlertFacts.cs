@@ -24,8 +24,14 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>Whether enough executions in a row have failed for an alert.</summary>
     public bool ReachesThreshold { get; init; } = true;
 
-    /// <summary>See <see cref="Alerts.DurationRecord"/>. Null: it is not known, or the job has its own limit.</summary>
-    public TimeSpan? DurationRecord { get; init; }
+    /// <summary>For the <see cref="DurationRecord"/>. Null: the job has its own limit, or its runs are not known.</summary>
+    public Durations? Durations { get; init; }
+
+    /// <summary>As in <see cref="JobView.Problem"/>.</summary>
+    public JobProblem? Problem { get; init; }
+
+    /// <summary>False shortly after a failover, when a problem that continues may not have been detected again yet.</summary>
+    public bool IsSettled { get; init; } = true;
 
     public ImmutableArray<string> Downstream { get; init; } = [];
 
@@ -44,8 +50,7 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     public JobId Name => Definition.Name;
 
     /// <summary>The job was failing when it was deleted, and has no result since it came back from the trash.</summary>
-    public Setback? RestoredFailure =>
-        Last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || Setback.Of(end) is not null) is { } end && end.At < CreatedAt ? Setback.Of(end) : null;
+    public Setback? RestoredFailure => Setback.LatestVerdict(Last) is { } end && end.At < CreatedAt ? Setback.Of(end) : null;
 
     /// <summary>Its node has reported only a part of an outage, so <see cref="Last"/> may be outdated.</summary>
     public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > ReportWithin && !Last.Any(end => now - end.At <= ReportWithin);
@@ -55,17 +60,23 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 /// <param name="IsExecution">False: it was skipped before it had one.</param>
 public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution = true)
 {
+    /// <summary>Of a skip.</summary>
+    public MissReason Reason { get; init; }
+
     public string Cause => StoredReason.WithoutDependencyPrefix(End.Reason);
 
     public static Setback? Of(LastOutcome end) => end.Outcome switch
     {
         Outcome.Failed or Outcome.TimedOut => new Setback(AlertKind.Failed, end),
         Outcome.Lost => new Setback(AlertKind.Lost, end),
-        Outcome.Skipped when StoredReason.IsOutsideRun(end.Reason) => null,
-        Outcome.Skipped when StoredReason.IsNoNode(end.Reason) => new Setback(AlertKind.NoNode, end),
-        Outcome.Skipped when StoredReason.IsDependency(end.Reason) || StoredReason.IsMisfire(end.Reason) => new Setback(AlertKind.Skipped, end),
+        Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() =>
+            new Setback(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end) { Reason = reason },
         _ => null,
     };
+
+    /// <summary>The latest success or setback. A kill or an intended skip says nothing about whether the job works.</summary>
+    public static LastOutcome? LatestVerdict(ImmutableArray<LastOutcome> last) =>
+        last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || Of(end) is not null);
 
     public static Setback? Of(JobEvent e) => e switch
     {

@@ -1,4 +1,5 @@
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 
 namespace Dcron.Core.Alerts;
 
@@ -17,7 +18,7 @@ public sealed class JobIncidents
 
     private TimeSpan Damping => job.Definition.Alerts.KeepFiringFor ?? TimeSpan.Zero;
 
-    private RunTimes? Overlong => job.Runs.FirstOrDefault(run => run.Outcome is null && DurationRecord.IsExceeded(job.DurationRecord, run.Length));
+    private RunTimes? Overlong => job.Runs.FirstOrDefault(run => run.Outcome is null && WhyOverlong(run) is not null);
 
     /// <summary>For the watch of a job that no longer exists.</summary>
     public static AlertEntry Deleted(Watch watch, DateTimeOffset now) =>
@@ -33,34 +34,72 @@ public sealed class JobIncidents
         var troubles = new JobIncidents(job, known, now);
         troubles.Close(alert => alert.At < job.CreatedAt, JobDeleted);
         troubles.Close(alert => !ExpectationRules.Holds(job.Definition.Expect, alert.Kind) && !DurationRecord.Raised(alert), "its SLA was removed");
+        troubles.ForgetTheFuture();
+        troubles.FollowLabels();
+        var seen = Instants.Later(troubles.watch.Seen, floor);
         troubles.InheritFailure();
-        if (!job.IsCatchingUp(now)) troubles.JudgeEnds(Instants.Later(known.Seen, floor));
+        troubles.JudgeProblem();
+        if (!job.IsCatchingUp(now)) troubles.JudgeEnds(seen);
         troubles.JudgeExpectations(Instants.Later(job.UpdatedAt, floor));
         troubles.JudgePause();
         troubles.ResolveDamped();
         return troubles.watch == known ? new AlertEntry() : new AlertEntry { Watches = [troubles.watch], Alerts = [.. troubles.raised] };
     }
 
+    private string? WhyOverlong(RunTimes run) => DurationRecord.WhyExceeded(job.Definition, job.Durations, run.Length, now);
+
+    // What was judged under a clock that was far ahead would hide every result until then.
+    private void ForgetTheFuture()
+    {
+        if (job.Last.Any(end => ClockResets.IsAhead(end.At, now))) return;
+        Close(alert => ClockResets.IsAhead(alert.At, now), "the clock was set back");
+        if (ClockResets.IsAhead(watch.Seen, now)) watch = watch with { Seen = now - ClockResets.Tolerance };
+    }
+
+    // Labels and owner decide who sees an alert, and reminders notify the channels that match them now.
+    private void FollowLabels()
+    {
+        foreach (var open in watch.Open)
+        {
+            var current = (open with { Labels = job.Definition.Labels, Owner = job.Definition.Owner }).Shortened();
+            if (!current.HasAudienceOf(open)) watch = watch with { Open = watch.Open.Replace(open, current) };
+        }
+    }
+
+    private void JudgeProblem()
+    {
+        if (job.Problem is { } problem)
+        {
+            Raise(AlertKind.Skipped, now, $"{problem.Cause}. {problem.Reason.Remedy(job.Name.Value)}", null, problem.Reason, isOngoing: true);
+        }
+        else if (job.IsSettled && watch.Find(AlertKind.Skipped) is { IsOngoing: true } open)
+        {
+            // A due time that was skipped meanwhile is repaired only by a success.
+            var hasMissed = OverlapStreak.Describe(job.Last) is not null || Setback.LatestVerdict(job.Last)?.Outcome == Outcome.Skipped;
+            if (hasMissed) watch = watch with { Open = watch.Open.Replace(open, open with { IsOngoing = false }) };
+            else Clear(alert => alert.IsOngoing, now, null);
+        }
+    }
+
     private void JudgeEnds(DateTimeOffset seen)
     {
         var ends = job.Setbacks.Where(s => !job.Last.Contains(s.End) && !IsCaughtUp(s)).Select(s => (s.End, Setback: (Setback?)s))
             .Concat(job.Last.Reverse().Select(end => (End: end, Setback: Setback.Of(end))))
-            .OrderBy(x => x.End.At);
-        // A node uploads the results of a whole outage. Only the last one is news, even if it is older than the mirror.
-        var relevant = job.Definition.IsLocal
-            ? ends.Where(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded).TakeLast(1)
-            : ends.Where(x => x.End.At >= job.CreatedAt);
+            .OrderBy(x => x.End.At).ToList();
+        // A node uploads the results of a whole outage. Only the last one is news, even if it is older than the mirror. So is a gap in them.
+        var latest = ends.LastOrDefault(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded);
+        var relevant = ends.Where(x => job.Definition.IsLocal ? x == latest || x.Setback?.Reason == MissReason.NoRecord : x.End.At >= job.CreatedAt);
         foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
         {
             var before = watch;
             if (setback is not null && Counts(setback))
-                Raise(setback.Kind, Instants.Later(end.At, job.CreatedAt), setback.Cause, setback.IsExecution ? end.Execution : null);
+                Raise(setback.Kind, Instants.Later(end.At, job.CreatedAt), setback.Cause, setback.IsExecution ? end.Execution : null, setback.Reason);
             else if (end.Outcome == Outcome.Succeeded) Clear(open => IsMendedBy(open, end), end.At, end.Execution);
             if (watch != before) watch = watch with { Seen = end.At };
         }
 
         if (OverlapStreak.Describe(job.Last) is not { } streak || job.Last[0].At <= seen || watch.Find(AlertKind.Skipped) is { ClearedAt: null }) return;
-        Raise(AlertKind.Skipped, Instants.Later(job.Last[0].At, job.CreatedAt), streak, job.Last[0].Execution);
+        Raise(AlertKind.Skipped, Instants.Later(job.Last[0].At, job.CreatedAt), streak, job.Last[0].Execution, MissReason.Hung);
         watch = watch with { Seen = job.Last[0].At };
     }
 
@@ -86,10 +125,11 @@ public sealed class JobIncidents
 
     // After an outage the misfire policy skips the older due times, and a later one runs for them.
     private bool IsCaughtUp(Setback skip) =>
-        skip is { Kind: AlertKind.Skipped, IsExecution: false } && job.Definition.NextDue(skip.End.Execution.Due) <= skip.End.At;
+        skip is { Reason: MissReason.Misfire, IsExecution: false } && job.Definition.NextDue(skip.End.Execution.Due) <= skip.End.At;
 
     private bool IsMendedBy(Alert open, LastOutcome success) => open.Kind switch
     {
+        _ when open.IsOngoing => false,
         AlertKind.Failed or AlertKind.Lost or AlertKind.NoNode or AlertKind.Skipped => !IsForEarlierDueTime(success, open),
         AlertKind.Overdue => success.At >= open.At && !(success.Execution.Due < job.Owed),
         AlertKind.TooLong when job.Definition.Expect.RunsAtMost is null =>
@@ -97,18 +137,22 @@ public sealed class JobIncidents
         _ => false,
     };
 
-    // A backfill of last week says nothing about today's run. A manual attempt in between does not devalue the repair of a scheduled one.
-    private bool IsForEarlierDueTime(LastOutcome success, Alert open) =>
-        job.Last.Where(end => end.At >= open.At && end.At <= success.At && Setback.Of(end) is not null).Select(end => end.Execution)
-            .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : [])
-            .Any(failed => string.IsNullOrEmpty(failed.Suffix) && failed.Due > success.Execution.Due);
+    // A backfill of last week says nothing about today's run, nor does a run that was already under way when a later one failed.
+    // A manual attempt in between does not devalue the repair of a scheduled one.
+    private bool IsForEarlierDueTime(LastOutcome success, Alert open)
+    {
+        var failures = job.Last.Where(end => end.At >= open.At && end.At <= success.At && Setback.Of(end) is not null).Select(end => end.Execution)
+            .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : []).ToList();
+        var isRepair = failures.Exists(failed => failed.Due == success.Execution.Due);
+        return failures.Exists(failed => failed.Due > success.Execution.Due && (!isRepair || string.IsNullOrEmpty(failed.Suffix)));
+    }
 
     /// <param name="since">What was over by then was expected of nobody.</param>
     private void JudgeExpectations(DateTimeOffset since)
     {
         if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline > since && ExpectationRules.WhyOverdue(job) is { } why)
             Raise(AlertKind.Overdue, deadline, why, null);
-        if (Overlong is { } overlong) Raise(AlertKind.TooLong, now, DurationRecord.Describe(job.DurationRecord!.Value, overlong.Length!.Value), overlong.Id);
+        if (Overlong is { } overlong) Raise(AlertKind.TooLong, now, WhyOverlong(overlong)!, overlong.Id);
         foreach (var (kind, run, broken) in ExpectationRules.Verdicts(job))
         {
             if (broken is null) Clear(open => open.Kind == kind && run.SeenAt >= open.At, now, run.Id);
@@ -116,7 +160,7 @@ public sealed class JobIncidents
         }
     }
 
-    private void Raise(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution)
+    private void Raise(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution, MissReason reason = default, bool isOngoing = false)
     {
         if (watch.Find(kind) is { } firing)
         {
@@ -130,13 +174,15 @@ public sealed class JobIncidents
         {
             Description = Excerpt.Head(description.ReplaceLineEndings(" "), MaxDescription),
             Runbook = definition.Runbook,
+            Reason = reason,
+            IsOngoing = isOngoing,
         };
         watch = watch with { Open = watch.Open.Add(alert.Shortened()) };
         raised.Add(alert with { Downstream = job.Downstream });
     }
 
     /// <summary>The condition of these alerts has ended.</summary>
-    private void Clear(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId execution)
+    private void Clear(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId? execution)
     {
         var over = watch.Open.Where(alert => alert.ClearedAt is null && isOver(alert)).ToList();
         if (over.Count == 0) return;

@@ -23,10 +23,10 @@ public static class Reminders
         var missed = Redelivery.Due(state, policy, now).ToList();
         if (due.Count + missed.Count == 0) return new AlertEntry();
 
-        // The history has the alert with its output. One that it has dropped is entered again.
+        // The history has the alert with its output. One that it has dropped, or whose job was relabelled, is entered again.
         var (newId, history) = (state.NewIds(now), state.Alerts.Values.ToLookup(Identity));
         var alerts = due.Select(one => one.Alert).DistinctBy(Identity)
-            .ToDictionary(Identity, alert => history[Identity(alert)].LastOrDefault() ?? alert with { Id = newId() });
+            .ToDictionary(Identity, alert => history[Identity(alert)].LastOrDefault(alert.HasAudienceOf) ?? alert with { Id = newId() });
         var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);
         var notified = due.Where(one => ledger.Admits(one.Alert, one.Channel))
             .SelectMany(one => Routing.RoutesOf(one.Channel, alerts[Identity(one.Alert)], one.IsReminder));

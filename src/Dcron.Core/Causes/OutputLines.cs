@@ -19,8 +19,8 @@ public static partial class OutputLines
         where at >= 0
         select Cut(line, at + text.Length > MaxLength ? Math.Max(0, at - 40) : 0);
 
-    /// <summary>The line that most likely tells why a run failed, without its timestamp and log level. Null: there is no output.</summary>
-    public static string? Cause(List<string> lines) => CauseExtractor.Find(lines);
+    /// <summary>The line that most likely tells why a run failed, without its timestamp and log level. Null: the command wrote nothing.</summary>
+    public static string? Cause(List<string> lines) => CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
 
     /// <summary>The lines of which the other run had none, their numbers aside.</summary>
     public static IEnumerable<string> New(List<string> lines, List<string> before)

@@ -10,10 +10,16 @@ namespace Dcron.Core.Changes;
 public sealed record ForecastInput(
     IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs, ImmutableArray<NodeView> Nodes, CalendarCatalogue Calendars, PauseRules Pauses)
 {
+    /// <summary>When the present cooldown of a job ends.</summary>
+    public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } = ImmutableDictionary<JobId, DateTimeOffset>.Empty;
+
     public static ForecastInput Of(
-        IEnumerable<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
+        IReadOnlyCollection<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
         jobs.Where(job => job.Fault is null).ToDictionary(job => job.Definition.Name, job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)),
-        nodes, calendars, new PauseRules(0, pauses));
+        nodes, calendars, new PauseRules(0, pauses))
+    {
+        Cooldowns = jobs.Where(job => job.CooldownUntil is not null).ToDictionary(job => job.Definition.Name, job => job.CooldownUntil!.Value),
+    };
 
     /// <summary>A job that is no longer what its step starts from stays as it is, as it would.</summary>
     public ForecastInput After(IEnumerable<ChangeStep> steps)
@@ -43,6 +49,6 @@ public sealed record ForecastInput(
             }
         }
 
-        return new ForecastInput(jobs, nodes, calendars, pauses);
+        return this with { Jobs = jobs, Nodes = nodes, Calendars = calendars, Pauses = pauses };
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
     private int looked;
 
     /// <param name="Job">Under its calendars.</param>
-    /// <param name="From">Before this it is paused.</param>
+    /// <param name="From">Before this it is paused, or in its cooldown.</param>
     /// <param name="Nodes">Those that can run it.</param>
     public sealed record ForecastEntry(JobDefinition Job, DateTimeOffset From, HashSet<string> Nodes);
 
@@ -25,6 +25,7 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
     {
         if (!situation.Jobs.TryGetValue(name, out var job)) return null;
         var from = job.Pause is null ? after : job.Pause.Until ?? DateTimeOffset.MaxValue;
+        if (job.Definition.Cooldown > TimeSpan.Zero) from = Instants.Later(from, situation.Cooldowns.GetValueOrDefault(name));
         foreach (var rule in situation.Pauses.Rules)
             if (rule.Holds(job.Definition)) from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
         return new ForecastEntry(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Demand));

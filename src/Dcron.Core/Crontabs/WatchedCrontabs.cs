@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
@@ -17,8 +18,7 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public static readonly WatchedCrontabs None = new([], []);
 
-    /// <summary>Jobs that cannot run but are not deleted: their line is broken, their file is unreadable or refused, or cron is running it.</summary>
-    public ImmutableArray<JobId> Unreadable { get; init; } = [];
+    public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 
     /// <summary>The <c>@reboot</c> lines to start now. The marker of this boot is written, so no later scan lists them again.</summary>
     public ImmutableArray<JobId> RebootLines { get; init; } = [];

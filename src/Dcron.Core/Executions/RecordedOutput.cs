@@ -7,7 +7,7 @@ namespace Dcron.Core.Executions;
 public static class RecordedOutput
 {
     /// <summary>The line that stands for what is left out between head and tail.</summary>
-    public static string CutLine(long bytes) => string.Create(CultureInfo.InvariantCulture, $"\n[... {bytes} bytes cut ...]\n");
+    public static string CutLine(long bytes) => string.Create(CultureInfo.InvariantCulture, $"\n{OutputNotes.Cut}{bytes} bytes cut ...]\n");
 
     /// <summary>What is recorded from that byte on: nothing, one part, or head and tail.</summary>
     /// <param name="cut">Bytes that the recorded text says are cut; 0: none are.</param>

@@ -19,13 +19,19 @@ public sealed record CrontabReport(long Term, Incarnation From, long Session, lo
     /// <summary>No older results are left, and these include every unfinished execution.</summary>
     public bool IsComplete { get; init; }
 
+    /// <summary>The node's clock is far behind <see cref="Clock"/>, so no plain line runs until it gets there.</summary>
+    public bool IsClockSetBack { get; init; }
+
     /// <summary>The plain lines whose pause is on the node's disk.</summary>
     public ImmutableArray<JobId> Paused { get; init; } = [];
 }
 
 /// <summary>Every line that a node watches.</summary>
 /// <param name="Host">The machine's name, as an import records it.</param>
-public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine> Lines);
+public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine> Lines)
+{
+    public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
+}
 
 /// <param name="Since">The node reports no earlier due time.</param>
 /// <param name="Pause">Its pause on the node. A new mirror inherits it, so that an empty store resumes nothing.</param>
@@ -50,6 +56,9 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
 
     /// <summary>A new scheduler has not heard from all nodes yet, so <see cref="Duplicates"/> does not count.</summary>
     public bool IsProvisional { get; init; }
+
+    /// <summary>An operator has confirmed that the node's clock is correct.</summary>
+    public bool ResetsClock { get; init; }
 
     public ImmutableArray<string> Problems { get; init; } = [];
 }

@@ -11,6 +11,9 @@ public sealed record Stall(string Node, string Cause, DateTimeOffset Since, stri
 {
     public const int MaxJobs = 10;
 
+    /// <summary>False: it concerns single jobs, and the others on the node run.</summary>
+    public bool StopsNode => Cause != StallCauses.JobQuarantined;
+
     public string Remedy => StallCauses.RemedyOf(Cause);
 
     /// <summary>The same sentence for the log, alerts, the web UI and the command line.</summary>

@@ -15,11 +15,14 @@ public static class StallCauses
     public const string StartFailures = "start-failures";
     public const string NoWorkAccepted = "no-work-accepted";
     public const string JobQuarantined = "job-quarantined";
+    public const string ClockSetBack = "clock-set-back";
+    public const string NotPlanning = "not-planning";
 
     public static readonly ImmutableArray<string> All =
     [
         PartitionStuck, Unresponsive, ResultsMissing, TimeoutOverrun, SlotsFull, OrdersUnconfirmed, NotStarting, StartFailures, NoWorkAccepted,
         JobQuarantined,
+        ClockSetBack, NotPlanning,
     ];
 
     /// <summary>The next step for an operator.</summary>
@@ -35,6 +38,8 @@ public static class StallCauses
         StartFailures => "Repair or restart the node, then run one of the jobs to confirm.",
         NoWorkAccepted => "Check the log of this node and the free space in its data directory, then restart it.",
         JobQuarantined => "Check the log of this node for the error, then edit or delete the jobs.",
+        ClockSetBack => MissReason.ClockSetBack.Remedy(""),
+        NotPlanning => "Check the log of this node, then restart it.",
         _ => "Check the log of this node.",
     };
 }

@@ -57,17 +57,20 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     private List<NodeEvidence> Gather(List<WorkSample> fresh, List<int> silent)
     {
         var items = fresh.SelectMany(sample => sample.Items).ToLookup(item => item.Node);
+        var misses = fresh.SelectMany(sample => sample.Misses).ToLookup(miss => miss.Node ?? schedulerNode);
         var refusing = nodes.Values
             .Where(node => node is { Status: "up", Drain: null } && node.Roles.Contains(NodeRoles.Executor))
             .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.Accepting.Contains(node.Name)))
             .Select(node => node.Name).ToHashSet();
+        var names = items.Select(group => group.Key).Union(misses.Select(group => group.Key)).Union(refusing).Union([schedulerNode]);
         return
         [
-            .. items.Select(group => group.Key).Union(refusing).Union([schedulerNode]).Select(name => new NodeEvidence(name, [.. items[name]])
+            .. names.Select(name => new NodeEvidence(name, [.. items[name]])
             {
                 RefusesWork = refusing.Contains(name),
                 MovingQueues = [.. Enum.GetValues<SlotPool>().Where(pool => fresh.Exists(sample => sample.MovingQueues.Contains((name, pool))))],
                 LastProcess = fresh.Max(sample => sample.LastProcess.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null),
+                Misses = misses[name].ToLookup(miss => miss.Reason, miss => miss.Job),
                 View = nodes.GetValueOrDefault(name),
                 Probe = probes.GetValueOrDefault(name),
                 SilentPartitions = name == schedulerNode ? silent : [],

@@ -26,6 +26,8 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
     /// <inheritdoc cref="SilentPartitions"/>
     public IReadOnlyList<JobId> Quarantined { get; init; } = [];
 
+    public ILookup<MissReason, JobId> Misses { get; init; } = Array.Empty<JobId>().ToLookup(_ => MissReason.Unclassified);
+
     public List<WorkItem> In(params WorkState[] states) => [.. Items.Where(item => states.Contains(item.State))];
 
     public NodeEvidence Of(SlotPool pool) =>
@@ -40,10 +42,16 @@ internal static class StallRules
     /// <summary>Null: its work makes progress, or it has none. A cause comes before those that it would bring about.</summary>
     public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
     {
-        var found = StuckPartitions(node) ?? Unresponsive(node) ?? MissingResults(node, times) ?? Overruns(node) ?? BlockedQueue(node)
-            ?? FailedStarts(node) ?? RefusedWork(node) ?? Quarantined(node);
+        var found = StuckPartitions(node) ?? Missed(node, MissReason.ClockSetBack, StallCauses.ClockSetBack, "the clock was set back, so jobs are suspended")
+            ?? Unresponsive(node) ?? MissingResults(node, times) ?? Overruns(node) ?? BlockedQueue(node) ?? FailedStarts(node) ?? RefusedWork(node)
+            ?? Missed(node, MissReason.NoRecord, StallCauses.NotPlanning, "the scheduler neither starts nor skips due times")
+            ?? Missed(node, MissReason.Unreported, StallCauses.ResultsMissing, "it is connected, but does not report the runs of its crontab lines")
+            ?? Quarantined(node);
         return found is null ? null : new Stall(node.Node, found.Cause, now, found.Detail, Busiest(found.Jobs));
     }
+
+    private static Symptom? Missed(NodeEvidence node, MissReason reason, string cause, string detail) =>
+        node.Misses.Contains(reason) ? new(cause, detail, node.Misses[reason]) : null;
 
     private static Symptom? StuckPartitions(NodeEvidence node) => node.SilentPartitions.Count == 0 ? null : new(
         StallCauses.PartitionStuck,

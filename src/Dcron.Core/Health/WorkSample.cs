@@ -19,6 +19,9 @@ public sealed record WorkSample(DateTimeOffset At)
     public ImmutableDictionary<string, DateTimeOffset> LastProcess { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
 
     public ImmutableArray<JobId> Quarantined { get; init; } = [];
+
+    /// <summary>What <see cref="OutcomeCheck"/> found, whether or not it has lasted. The node is that of a plain line, and otherwise null.</summary>
+    public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Misses { get; init; } = [];
 }
 
 /// <summary>One attempt in a <see cref="WorkSample"/>.</summary>

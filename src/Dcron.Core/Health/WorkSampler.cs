@@ -50,6 +50,8 @@ public sealed class WorkSampler(StallTimes times)
         if (result.Usage is not null) NoteProcess(id.Node, startedAt);
     }
 
+    public bool IsQueueMoving(string node) => Enum.GetValues<SlotPool>().Any(pool => queueMoved.ContainsKey((node, pool)));
+
     public WorkSample Sample(IEnumerable<JobState> jobs, SampleContext context)
     {
         // A new set, so that the memory of a large backlog is released.

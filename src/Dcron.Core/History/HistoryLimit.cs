@@ -4,7 +4,7 @@ namespace Dcron.Core.History;
 /// <param name="Setting">Its name in the configuration, for messages.</param>
 public sealed record HistoryLimit(string Setting, long Bytes)
 {
-    private const string RemovedPrefix = "[output removed: the history reached ";
+    private const string RemovedPrefix = OutputNotes.Removed;
 
     /// <summary>How much a node may write before it measures the history again. An eviction also frees this much extra, so that evictions are rare.</summary>
     public long Slack => Bytes / 20;

@@ -19,6 +19,9 @@ public static class DueTimes
     /// <summary>The same without those that a calendar excludes.</summary>
     public static IEnumerable<DateTimeOffset> Running(JobDefinition job, DateTimeOffset after, DateTimeOffset through) => Looks(job, after, through).OfType<DateTimeOffset>();
 
+    /// <summary>Whether three due times came while a run lasted or waited. One is the overlap policy at work; three mean that it is stuck.</summary>
+    public static bool AreOutlasted(JobDefinition job, DateTimeOffset since, DateTimeOffset now) => Running(job, since, now).Skip(2).Any();
+
     /// <summary>The first of these; null: there is none. Asked for each fire, so without a calendar it allocates nothing.</summary>
     public static DateTimeOffset? FirstRunning(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
     {

@@ -106,6 +106,9 @@ public abstract record JobCommand(JobId Job)
 
     /// <summary>Count what succeeded and failed from nought: what was counted is no longer in the history.</summary>
     public sealed record RestartTally(JobId Job) : JobCommand(Job);
+
+    /// <summary>Schedule the job from the present time again, if a wrong clock has moved it far ahead.</summary>
+    public sealed record ResetClock(JobId Job) : JobCommand(Job);
 }
 
 /// <summary>The answer to a <see cref="JobCommand"/>.</summary>

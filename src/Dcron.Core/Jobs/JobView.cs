@@ -31,6 +31,9 @@ public sealed record JobView(
     /// <inheritdoc cref="JobState.ConsecutiveFailures"/>
     public int ConsecutiveFailures { get; init; }
 
+    /// <summary>What the comparison of its schedule with its outcomes found; null: nothing.</summary>
+    public JobProblem? Problem { get; init; }
+
     /// <summary>Its firing alerts.</summary>
     public ImmutableArray<JobAlert> Alerts { get; init; } = [];
 

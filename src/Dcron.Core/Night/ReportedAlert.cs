@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Alerts;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Night;
@@ -27,7 +28,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             .Where(due => due.IsBad).Select(due => due.Job).ToHashSet();
         var breaches = history.Where(alert => alert.Kind.IsSlaBreach() && alert.At >= window.From && alert.At < window.To).ToLookup(alert => alert.Subject);
         List<Alert> firing = [], resolved = [];
-        foreach (var job in jobs.Where(job => !JobsHealth.IsPausedOnPurpose(job)))
+        foreach (var job in jobs.Where(job => !JobFindings.IsStoppedOnPurpose(job)))
         {
             var name = job.Definition.Name;
             var open = job.Alerts.Where(alert => alert.At < window.To).Select(a => new Alert(AlertWords.KindOf(a.Kind), name.Value, a.At, a.Cause)).ToList();

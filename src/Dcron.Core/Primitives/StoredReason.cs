@@ -14,6 +14,7 @@ public static class StoredReason
     private const string DependencyPrefix = "after: ";
     private const string DeclinedPrefix = "declined: ";
     private const string DuplicatePrefix = "duplicate: ";
+    private const string InactivePrefix = "the line is inactive on node ";
     private const string MarkPrefix = "marked as succeeded";
     private const string NotStartedPrefix = "not started: ";
     private const string UnrecordedSuffix = " has no record of this due time; it may have run";
@@ -21,8 +22,14 @@ public static class StoredReason
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
     private const int MaxDepth = 8;
 
-    private static readonly string[] IntendedPrefixes =
-        ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", DependencyPrefix + "'", CooldownPrefix, DuplicatePrefix];
+    private static readonly (string Prefix, MissReason Reason)[] Classes =
+    [
+        ("calendar '", MissReason.Calendar), ("blackout '", MissReason.Calendar),
+        ("the job was paused", MissReason.Paused), ("misfire: the job was paused", MissReason.Paused),
+        (CooldownPrefix, MissReason.Cooldown), ("overlap:", MissReason.Overlap), (DuplicatePrefix, MissReason.Duplicate),
+        ("no eligible node:", MissReason.NoNode), ("misfire:", MissReason.Misfire), (DependencyPrefix, MissReason.Upstream),
+        ("quarantined: ", MissReason.Quarantined), (DeclinedPrefix, MissReason.LineInactive), (InactivePrefix, MissReason.LineInactive),
+    ];
 
     /// <summary>In order of precedence.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
@@ -31,6 +38,16 @@ public static class StoredReason
     [return: NotNullIfNotNull(nameof(reason))]
     public static string? Display(string? reason) => string.IsNullOrEmpty(reason) || Starts(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
 
+    /// <summary>Why a due time was skipped with this text.</summary>
+    public static MissReason Classify(string reason)
+    {
+        if (IsUnrecorded(reason)) return MissReason.NoRecord;
+        if (IsOutsideRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal)) return MissReason.NotRequired;
+        foreach (var (prefix, found) in Classes)
+            if (Starts(reason, prefix)) return found;
+        return MissReason.Unclassified;
+    }
+
     /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
     public static bool IsMisfire(string reason) => Starts(reason, "misfire:");
 
@@ -38,6 +55,11 @@ public static class StoredReason
     public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || Starts(reason, NotStartedPrefix);
 
     public static string Declined(string node) => $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
+
+    public static string Inactive(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
+
+    /// <summary>For a once line, which another node may still run.</summary>
+    public static string DeclinedAsInactive(string node, string cause) => DeclinedPrefix + Inactive(node, cause);
 
     public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
 
@@ -67,7 +89,7 @@ public static class StoredReason
     internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
 
     /// <summary>Somebody ran one branch of a workflow, so a job that joins several branches had nothing to wait for.</summary>
-    internal static bool IsOutsideRun(string reason) => IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
+    private static bool IsOutsideRun(string reason) => IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
 
     internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
 
@@ -75,11 +97,9 @@ public static class StoredReason
 
     internal static bool IsCooldown(string reason) => Starts(reason, CooldownPrefix);
 
-    internal static bool IsNoNode(string reason) => Starts(reason, "no eligible node:");
-
-    /// <summary>Somebody configured or requested the skip. Unknown text counts as unintended, which is the safe side.</summary>
+    /// <summary>Whether a skip that has no execution needs no mention in a report, which also lists single overlaps.</summary>
     internal static bool IsIntendedSkip(string reason) =>
-        IntendedPrefixes.Any(prefix => Starts(reason, prefix)) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal);
+        (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended()) || Starts(reason, DependencyPrefix + "'");
 
     /// <summary>The node's execution policy forbids the attempt.</summary>
     internal static bool IsNotAllowed(string reason) => Starts(reason, NotAllowedPrefix);

@@ -11,12 +11,13 @@ public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId,
 
     public static readonly JobBlockers None = new([], _ => true, default);
 
-    /// <summary>As a sentence without a full stop. Null: nothing is known to block the job, or it is paused or quarantined.</summary>
-    public string? Why(JobView job)
+    /// <summary>Null: nothing is known to block the job, or it is paused or quarantined.</summary>
+    public JobProblem? Find(JobView job)
     {
         if (job.Pause is not null || job.Fault is not null) return null;
-        if (availability.ProblemOf(job) is { } why) return StoredReason.Display(why);
+        if (job.Problem is not null) return job.Problem;
+        if (availability.ProblemOf(job) is { } problem) return problem with { Cause = StoredReason.Display(problem.Cause) };
         var lost = LostParents.Of(job.Definition, exists);
-        return LostParents.Stop(job.Definition, lost) ? $"upstream job not found: {string.Join(", ", lost)}" : null;
+        return LostParents.Stop(job.Definition, lost) ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}") : null;
     }
 }

@@ -25,6 +25,7 @@ public static partial class JobDecisions
             JobCommand.Backfill x => Backfills.Begin(decision, x),
             JobCommand.CancelBackfill => Backfills.Cancel(decision),
             JobCommand.RestartTally => RestartTally(decision),
+            JobCommand.ResetClock => ClockResets.Reset(decision),
             _ => throw new InvalidOperationException($"Unknown command {command.GetType().Name}."),
         };
     }

@@ -23,7 +23,7 @@ public static class JobWarnings
 
     /// <summary>The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are <see cref="Unreported"/>.</summary>
     public static ImmutableArray<string> OfWatched(JobView job, NodeAvailability nodes) =>
-        nodes.ProblemOf(job) is { } why ? [$"{(Unreported.IsReason(why) ? "crontab" : "target")}: {why}"] : [];
+        nodes.ProblemOf(job) is { } problem ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"] : [];
 
     /// <summary>The warnings that depend on the schedule alone. Such a job runs, but perhaps not when its author meant.</summary>
     public static ImmutableArray<string> OfSchedule(Schedule schedule) => [.. ScheduleWarnings.Of(schedule).Select(warning => $"schedule: {warning}")];

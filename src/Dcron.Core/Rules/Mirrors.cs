@@ -44,6 +44,20 @@ public static class Mirrors
 
     public static void Record(Decision decision, SkipRecord skip) => Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
+    /// <summary>Skips for the due times that the results pass over. Later results would otherwise move the cursor beyond them unnoticed.</summary>
+    public static IEnumerable<SkipRecord> Gaps(JobState job, IEnumerable<SkipRecord> skips, IEnumerable<LocalRun> runs)
+    {
+        var reported = runs.Select(run => run.Execution).Where(open => open.IsScheduled).Select(open => (After: Planning.Before(open.Due), Through: open.Due))
+            .Concat(skips.Select(skip => (skip.After, skip.Through)));
+        var (cursor, schedule) = (job.Cursor, job.Definition.Schedule);
+        foreach (var (after, through) in reported.OrderBy(span => span.After))
+        {
+            if (after > cursor && job.Definition.NextDue(cursor) <= after)
+                yield return new SkipRecord(job.Name, cursor, after, StoredReason.Unrecorded(NodeOf(job)), schedule.Text, schedule.TimeZone, after);
+            cursor = Instants.Later(cursor, through);
+        }
+    }
+
     /// <summary>Ends the executions that the node does not know, for example because its data directory was lost.</summary>
     public static void EndUnknown(Decision decision, Func<OpenExecution, bool> isUnknown, DateTimeOffset at)
     {

@@ -12,17 +12,21 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
     private ILookup<string, NodeView> ByName => field ??= nodes.ToLookup(node => node.Name);
 
     /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null: neither applies.</summary>
-    public string? ProblemOf(JobView job)
+    public JobProblem? ProblemOf(JobView job)
     {
         if (nodes.Count == 0) return null;
         var target = job.Definition.Demand;
-        if (target.Among is null) return WhyNobody(target);
+        if (target.Among is null) return Of(MissReason.NoNode, WhyNobody(target));
 
         var holders = target.Among.SelectMany(name => ByName[name]).ToList();
         var why = JobWarnings.WhyNobody(target, holders);
-        if (!job.Definition.IsLocal || holders.Exists(node => node.Drain is not null)) return why;
-        return Unreported.WhyOverdue(job, now) ?? (why is null ? null : $"{Unreported.Reason(job.Definition)}: the node is not connected");
+        if (!job.Definition.IsLocal) return Of(MissReason.NoNode, why);
+        if (holders.Exists(node => node.Drain is not null)) return Of(MissReason.Drained, why);
+        var absence = why is null ? null : $"{Unreported.Reason(job.Definition)}: the node is not connected";
+        return Of(MissReason.Unreported, Unreported.WhyOverdue(job, now) ?? absence);
     }
+
+    private static JobProblem? Of(MissReason reason, string? cause) => cause is null ? null : new(reason, cause);
 
     private string? WhyNobody(Target target)
     {

@@ -48,6 +48,9 @@ public sealed class SteadyJob
     /// <summary>Whether its oldest open execution was due by this instant.</summary>
     public bool WasDueBy(DateTimeOffset instant) => armed.TryPeek(out var oldest) && oldest.Due <= instant.UtcTicks;
 
+    /// <summary>Whether it has open executions, and all were due in this time.</summary>
+    public bool IsArmedWithin(DateTimeOffset after, DateTimeOffset through) => armed.Count > 0 && !WasDueBy(after) && cursor <= through;
+
     /// <summary>What the rules would have made of it by now.</summary>
     public JobState State => state ??= ToState();
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 using Dcron.Runners.Platform;
 
@@ -62,7 +63,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     public void Dispose() => cron?.Dispose();
 
     private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before) => now.CronHasRun || !now.RebootLines.IsEmpty
-        || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems) || !now.Unreadable.SequenceEqual(before.Unreadable);
+        || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems) || !now.Inactive.SequenceEqual(before.Inactive);
 
     private void Discover(string root, PathKind kind, HashSet<string> listed, List<string> errors)
     {
@@ -152,14 +153,19 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         ImmutableArray<string> shown = [.. problems.Take(MaxProblems)];
         if (problems.Count > MaxProblems) shown = shown.Add($"{problems.Count - MaxProblems} more crontab problems are not listed");
 
-        var stopped = RootsFirst().SelectMany(file => file.Memory.Lines.Select(line => line.NameIn(file.File))).Except(lines.Select(line => line.Job.Name));
+        var stopped = RootsFirst().SelectMany(file => file.Memory.Lines, (file, line) => (File: file, Job: line.NameIn(file.File)))
+            .ExceptBy(lines.Select(line => line.Job.Name), line => line.Job);
         var atBoot = lines.Where(line => line.Job.Schedule is ClusterStartSchedule && booted.Contains(line.Job.Crontab!.File));
         return new WatchedCrontabs(lines, shown)
         {
-            Unreadable = [.. stopped.Take(WatchedCrontabs.MaxLines - lines.Length)],
+            Inactive = [.. stopped.Take(WatchedCrontabs.MaxLines - lines.Length).Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
             RebootLines = [.. atBoot.Select(line => line.Job.Name)],
         };
     }
+
+    private string WhyInactive(TrackedCrontab file) => Excerpt.Head(
+        (MayRun(file) ? file.Problems.FirstOrDefault() : cron?.Problem) ?? $"{file.File.Path}: the file has not been read yet, or the node has too many lines",
+        InactiveLine.MaxCause);
 
     private enum PathKind
     {

@@ -7,5 +7,5 @@ internal sealed record Masking(byte[][] Forms, string Notice)
     public static Masking Of(byte[][] forms, IReadOnlyDictionary<string, string> secrets) => new(forms, string.Concat(
         from secret in secrets
         where secret.Value.Length < SecretForms.Shortest
-        select $"\n[the secret '{secret.Key}' has fewer than {SecretForms.Shortest} characters, and is not masked]\n"));
+        select $"\n{OutputNotes.NotMasked}{secret.Key}' has fewer than {SecretForms.Shortest} characters, and is not masked]\n"));
 }

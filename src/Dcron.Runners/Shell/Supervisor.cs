@@ -64,8 +64,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         var sending = Task.Run(() => SendAsync(command.Mail!, end), CancellationToken.None);
         OutputClosed = Task.WhenAll(OutputClosed, sending);
         await ((Task)sending).WaitAsync(MailDelivery.Patience, clock, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!sending.IsCompleted) output.Append("\n[the output may not have been mailed: sendmail is still running; check the mail log]\n");
-        else if (await sending is { } problem) output.Append($"\n[the output was not mailed: {Hide(problem)}]\n");
+        if (!sending.IsCompleted) output.Append($"\n{OutputNotes.MailPending}sendmail is still running; check the mail log]\n");
+        else if (await sending is { } problem) output.Append($"\n{OutputNotes.NotMailed}{Hide(problem)}]\n");
     }
 
     private async Task<string?> SendAsync(CronMail mail, RunEnd end)

@@ -15,14 +15,14 @@ public sealed partial class JobLine
     // About as many letters as the column has room for on a desk; frame and gap of a label take as much as three.
     private const int LabelRoom = 72;
 
-    private (JobView? Job, string? Hindrance, bool Picked, bool IsMember, string? Last, string? Next) drawn;
+    private (JobView? Job, JobProblem? Hindrance, bool Picked, bool IsMember, string? Last, string? Next) drawn;
 
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 
     /// <summary>Why it cannot run; null: it can.</summary>
     [Parameter]
-    public string? Hindrance { get; set; }
+    public JobProblem? Hindrance { get; set; }
 
     /// <summary>From which times are told.</summary>
     [Parameter, EditorRequired]

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Dcron.Application.Access;
 using Dcron.Application.Events;
+using Dcron.Application.Health;
 using Dcron.Core.Identity;
 using Dcron.Ui.Charts;
 using Dcron.Ui.Live;
@@ -9,7 +10,7 @@ using Dcron.Ui.Now;
 namespace Dcron.Ui.Layout;
 
 /// <summary>What many pages look at together is shared only among callers who see the same, and is read through their <see cref="CallerView"/>.</summary>
-internal sealed class SharedViews(CallerViews sights, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
+internal sealed class SharedViews(CallerViews sights, HealthReader health, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
 {
     private readonly ConditionalWeakTable<CallerView, Views> bySight = [];
 
@@ -18,7 +19,10 @@ internal sealed class SharedViews(CallerViews sights, UpdateRing ring, TimeProvi
 
     private Views Of(Caller caller) => bySight.GetValue(sights.Of(caller), sight =>
     {
-        var cluster = new ClusterWatch(sight.Client, ring, clock, logs.CreateLogger<ClusterWatch>()) { SeesAllJobs = !caller.IsLimited };
+        var cluster = new ClusterWatch(sight.Client, cancel => health.ReadAsync(caller, cancel), ring, clock, logs.CreateLogger<ClusterWatch>())
+        {
+            SeesAllJobs = !caller.IsLimited,
+        };
         var now = new NowWatch(sight.Jobs, cluster, sight.Client, sight.Timeline, ring, clock, logs.CreateLogger<NowWatch>());
         return new Views(cluster, now, new SharedTimeline(sight.Timeline, clock));
     });

@@ -1,8 +1,8 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Events;
+using Dcron.Core.Findings;
 using Dcron.Core.Health;
 using Dcron.Core.Rules;
 using Dcron.Core.Updates;
@@ -10,12 +10,14 @@ using Dcron.Core.Updates;
 namespace Dcron.Ui.Live;
 
 /// <summary>The cluster as the pages of this node show it. Asked for again when an update tells that it has changed, once for all who look.</summary>
-internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log) : SharedWatch(clock, log)
+internal sealed class ClusterWatch(
+    IDcronClient client, Func<CancellationToken, Task<HealthReport>> readHealth, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log)
+    : SharedWatch(clock, log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
-    // No update reports pauses, stalls or the state of the journal.
-    private static readonly TimeSpan Anew = TimeSpan.FromSeconds(10);
+    // No update reports pauses or findings.
+    private static readonly TimeSpan Anew = TimeSpan.FromSeconds(5);
 
     /// <summary>False: who look are limited to labels, so a job that they do not see may well be there.</summary>
     public required bool SeesAllJobs { get; init; }
@@ -23,7 +25,8 @@ internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimePro
     /// <summary>As last heard; null: not heard yet.</summary>
     public ClusterView? Current { get; private set; }
 
-    public ImmutableArray<Stall> Stalls => Current?.Stalls ?? [];
+    /// <summary>Null: not read yet.</summary>
+    public HealthReport? Health { get; private set; }
 
     /// <summary>Why nobody could be asked; null: somebody could.</summary>
     public string? Problem { get; private set; }
@@ -40,7 +43,7 @@ internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimePro
         while (true)
         {
             await AskAsync(ended);
-            if (Problem is null) place = await NewsAsync(place, ended);
+            if (Problem is null && Health?.Severity != Severity.Critical) place = await NewsAsync(place, ended);
             else await Task.Delay(Retry, Clock, ended);
         }
     }
@@ -59,7 +62,17 @@ internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimePro
         }
     }
 
-    private async Task AskAsync(CancellationToken ended)
+    private Task AskAsync(CancellationToken ended) => Task.WhenAll(AskClusterAsync(ended), AskHealthAsync(ended));
+
+    private async Task AskHealthAsync(CancellationToken ended)
+    {
+        var report = await readHealth(ended);
+        ended.ThrowIfCancellationRequested();
+        Health = report;
+        Tell();
+    }
+
+    private async Task AskClusterAsync(CancellationToken ended)
     {
         try
         {

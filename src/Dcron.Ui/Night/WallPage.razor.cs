@@ -1,7 +1,8 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Projection;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Night;
+using Dcron.Core.Findings;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 
@@ -11,7 +12,7 @@ namespace Dcron.Ui.Night;
 public sealed partial class WallPage
 {
     private const int MaxTiles = 6;
-    private const int MaxStallTiles = 2;
+    private const int MaxOtherTiles = 2;
     private const int MaxLines = 5;
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1.5);
@@ -35,21 +36,24 @@ public sealed partial class WallPage
     [Inject]
     private TimeProvider Clock { get; set; } = null!;
 
+    private ImmutableArray<Finding> Others => Cluster.Health?.BesidesJobs(isOfLabel: AskedLabel is not null) ?? [];
+
+    private bool IsStalled => Others is [{ Severity: Severity.Critical }, ..];
+
     // Green must never mean that nobody knows, or that nothing runs.
-    private string? Doubt =>
-        Projection.Current is not { Complete: true, StaleSince: null } || Cluster.Problem is not null ? "No scheduler is reachable"
-        : !Cluster.Stalls.IsEmpty ? null
-        : health.Failing is [{ Fate: Fate.Unknown }, ..] ? "Crontab lines are unreported"
+    private string? Doubt => Projection.Current is not { Complete: true, StaleSince: null } || Cluster.Problem is not null ? "No scheduler is reachable"
+        : IsStalled ? null
+        : health.Failing is [var first, ..] ? first.IsUnreported ? "Crontab lines are unreported" : null
+        : !Others.IsEmpty ? "The cluster is degraded"
         : health.Total == 0 ? AskedLabel is null ? "No jobs" : "No jobs have this label"
         : health.Paused == health.Total ? "All jobs are paused"
-        : Cluster.Current is null && health.Failing.IsEmpty ? "Checking the cluster…"
+        : Cluster.Health is null ? "Checking the cluster…"
         : null;
 
-    private bool IsWell => health.Failing.IsEmpty && Cluster.Stalls.IsEmpty;
+    private bool IsWell => health.Failing.IsEmpty && Others.IsEmpty;
 
-    private string Verdict => !Cluster.Stalls.IsEmpty
-        ? "Jobs are stalled"
-        : health.Failing.Length switch { 0 => "No jobs are failing", 1 => "1 job is failing", var many => $"{many:N0} jobs are failing" };
+    private string Verdict => IsStalled ? "Jobs are stalled" : health.Failing.Length == 1 ? "1 job is failing"
+        : health.Failing.IsEmpty ? "No jobs are failing" : $"{health.Failing.Length:N0} jobs are failing";
 
     protected override IDisposable? Subscribe() => Cluster.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
 

@@ -7,10 +7,8 @@ using Dcron.Application.Errors;
 using Dcron.Application.Events;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Night;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
-using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Now;
 
@@ -35,12 +33,6 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
     /// <summary>Null: not made yet.</summary>
     public NowView? Jobs { get; private set; }
 
-    /// <summary>Jobs that are on and cannot run.</summary>
-    public StuckJobs Stuck { get; private set; } = StuckJobs.None;
-
-    /// <summary>Jobs with a firing SLA alert, the latest first.</summary>
-    public ImmutableArray<FailingJob> Breaches { get; private set; } = [];
-
     /// <summary>The last hour and the next, by the minute; null: not read yet.</summary>
     public TimelineView? Minutes { get; private set; }
 
@@ -54,7 +46,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
     public async Task FirstAsync()
     {
         var now = Clock.GetUtcNow();
-        // Without the nodes nobody knows which jobs cannot run.
+        // The first thing on the page is what is broken.
         if (cluster.Current is null) await Task.WhenAny(cluster.LookAsync(), Task.Delay(AMoment, Clock));
         if (jobs.Current is { Complete: true } picture) Look(picture);
         if (now - readAt > BetweenReads) await Task.WhenAny(ReadAsync(Floor(now), CancellationToken.None), Task.Delay(AMoment, Clock));
@@ -76,11 +68,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
         }
     }
 
-    private void Look(JobReadModel picture)
-    {
-        (Jobs, Stuck) = (NowView.Of(picture, Clock.GetUtcNow()), StuckJobs.Of(picture.Jobs, cluster.BlockersOf(picture, Clock.GetUtcNow())));
-        Breaches = [.. picture.Jobs.Select(JobWords.SlaProblem).OfType<FailingJob>().OrderByDescending(job => job.At)];
-    }
+    private void Look(JobReadModel picture) => Jobs = NowView.Of(picture, Clock.GetUtcNow());
 
     private async Task FollowHistoryAsync(CancellationToken ended)
     {

@@ -29,7 +29,7 @@ public sealed partial class JobPage
     private const int DrawnEverySeconds = 5;
 
     private JobView? job;
-    private string? hindrance;
+    private JobProblem? hindrance;
     private ImmutableArray<JobId> pausedUpstream = [];
     private bool looked;
     private string known = "";
@@ -123,7 +123,7 @@ public sealed partial class JobPage
 
     private void NoteChange()
     {
-        hindrance = job is null ? null : Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow()).Why(job);
+        hindrance = job is null ? null : Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow()).Find(job);
         pausedUpstream = job is null ? [] : PausedUpstream.Of(job, Jobs.Current.Find);
         if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
         else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;

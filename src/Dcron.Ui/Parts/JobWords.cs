@@ -1,8 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
-using Dcron.Core.Night;
-using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Parts;
@@ -12,8 +11,8 @@ internal static class JobWords
 {
     /// <summary>The style and the words of a job's status badge.</summary>
     /// <param name="hindrance">Why it cannot run; null: it can.</param>
-    public static (string Kind, string Words) Status(JobView job, string? hindrance = null, bool isUpstreamPaused = false) =>
-        (job.State, JobsHealth.ProblemOf(job, null)) switch
+    public static (string Kind, string Words) Status(JobView job, JobProblem? hindrance = null, bool isUpstreamPaused = false) =>
+        (job.State, JobFindings.Of(job, null)) switch
         {
             ("quarantined", _) => ("bad", "Quarantined"),
             ("paused", null) => ("stopped", "Paused"),
@@ -30,10 +29,10 @@ internal static class JobWords
     /// <summary>The job's problem, if an SLA alert is part of it. The outcome of the last run does not show those.</summary>
     public static FailingJob? SlaProblem(JobView job) =>
         job.Alerts.Any(alert => AlertWords.KindOf(alert.Kind).IsSlaBreach()) && job.Pause is null
-            ? JobsHealth.ProblemOf(job with { Alerts = job.Alerts.RemoveAll(alert => !AlertWords.KindOf(alert.Kind).IsSlaBreach()) }, null)
+            ? JobFindings.Of(job with { Alerts = job.Alerts.RemoveAll(alert => !AlertWords.KindOf(alert.Kind).IsSlaBreach()) }, null)
             : null;
 
-    public static string Hindered(string hindrance) => Unreported.IsReason(hindrance) ? "Unreported" : "Cannot run";
+    public static string Hindered(JobProblem hindrance) => hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
 
     public static string Schedule(JobDefinition job) =>
         job is { IsLocal: true, Schedule: ClusterStartSchedule } ? "when its machine boots" : ScheduleWords.Of(job.Schedule);

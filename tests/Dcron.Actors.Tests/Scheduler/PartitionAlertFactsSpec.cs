@@ -37,10 +37,10 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
         var facts = new PartitionAlertFacts([partition], Until.Patience);
 
         await AdvanceToAsync(partition, Noon.AddSeconds(320));
-        Assert.Empty(await facts.OverlongAsync(Cancel));
+        Assert.Empty(await facts.StuckAsync(Cancel));
         await AdvanceToAsync(partition, Noon.AddSeconds(332));
 
-        Assert.Equal(fires ? [Name] : [], await facts.OverlongAsync(Cancel));
+        Assert.Equal(fires ? [Name] : [], await facts.StuckAsync(Cancel));
         var found = JobIncidents.Judge((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
         Assert.Equal(fires ? ["it was still running after 5m30s; its longest successful run took 20s"] : [], found.Alerts.Select(alert => alert.Cause));
     }

@@ -24,6 +24,7 @@ internal static partial class Samples
         ])),
         ("pe.tally", new PartitionEvents([new JobEvent.TallyRestarted(Backup, At)])),
         ("crt", new JobCommand.RestartTally(Backup)),
+        ("crc", new JobCommand.ResetClock(Backup)),
         ("hde", new DeleteHistory(Backup)),
         ("hdd", new HistoryDeleted(Backup)),
     ];

@@ -1,6 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
 using static Dcron.Core.Tests.Alerts.AlertStory;
@@ -162,13 +163,70 @@ public sealed class AlertLifecycleSpec
     }
 
     [Theory]
-    [InlineData(2, 4, 1000, false)]
-    [InlineData(2, 5, 301, false)]
-    [InlineData(2, 5, 303, true)]
-    [InlineData(3600, 99, 10_000, false)]
-    [InlineData(3600, 99, 10_801, true)]
-    public void A_run_is_too_long_by_default_at_three_times_the_record_and_five_minutes_more(int longest, int samples, int length, bool isTooLong) =>
-        Assert.Equal(isTooLong, DurationRecord.IsExceeded(DurationRecord.Of(new(null, TimeSpan.FromSeconds(longest), samples)), TimeSpan.FromSeconds(length)));
+    [InlineData("@daily", 2, 4, 1000, false)]
+    [InlineData("* * * * *", 2, 5, 301, false)]
+    [InlineData("@daily", 2, 5, 303, true)]
+    [InlineData("@daily", 3600, 99, 10_000, false)]
+    [InlineData("@daily", 3600, 99, 10_801, true)]
+    [InlineData("*/10 * * * *", 0, 0, 1190, false)]
+    [InlineData("*/10 * * * *", 0, 0, 1801, true)]
+    [InlineData("*/10 * * * *", 900, 1, 1801, false)]
+    [InlineData("@every 1s", 0, 0, 59, false)]
+    public void A_run_is_too_long_at_three_times_the_record_and_five_minutes_more_or_without_one_after_three_due_times(
+        string schedule, int longest, int samples, int length, bool isTooLong)
+    {
+        var durations = new Durations(null, TimeSpan.FromSeconds(longest), samples);
+
+        Assert.Equal(isTooLong, DurationRecord.WhyExceeded(Story.Definition(schedule), durations, TimeSpan.FromSeconds(length), Story.Noon) is not null);
+    }
+
+    [Fact]
+    public void A_relabelled_job_takes_its_firing_alert_to_the_new_team()
+    {
+        var story = new AlertStory(Channel("a") with { Labels = [new("team", "a")] }, Channel("b") with { Labels = [new("team", "b")] });
+        story.Edit(job => job with { Labels = job.Labels.SetItem("team", "a") }).Play("F");
+        story.Edit(job => job with { Labels = job.Labels.SetItem("team", "b") }).Play("F");
+
+        Assert.Equal("b", story.State.Watches["j"].Open.Single().Labels["team"]);
+        Assert.Equal(["1 a: j failed", "2 b: j failed", "3 a: j recovered", "3 b: j recovered"], story.Play("S").Sent.Order(StringComparer.Ordinal));
+        Assert.Equal("b", story.Messages[1].Alerts[0].Labels["team"]);
+    }
+
+    [Fact]
+    public void An_earlier_manual_run_that_succeeds_after_a_later_one_has_failed_is_no_recovery()
+    {
+        var story = new AlertStory(Channel("c"));
+        LastOutcome Manual(int dueAt, Outcome outcome) =>
+            new(new ExecutionId(JobId.Of("j"), Story.Noon.AddSeconds(dueAt), $"m{dueAt}"), outcome, "", story.Now.AddSeconds(1));
+        foreach (var (dueAt, outcome) in new[] { (2, Outcome.Failed), (1, Outcome.Succeeded), (3, Outcome.Succeeded) })
+        {
+            story.Job = story.Job! with { Last = story.Job.Last.Insert(0, Manual(dueAt, outcome)) };
+            story.Play(".");
+        }
+
+        Assert.Equal(["1 c: j failed", "3 c: j recovered"], story.Sent);
+    }
+
+    [Fact]
+    public void The_alert_of_a_problem_outlasts_a_success_and_a_failover_and_ends_with_the_problem()
+    {
+        var story = new AlertStory(Channel("c"));
+        story.Job = story.Job! with { Problem = new JobProblem(MissReason.NotStarted, "it has not started") };
+        story.Play(".S").Job = story.Job with { Problem = null, IsSettled = false };
+        story.Play(".").Job = story.Job with { IsSettled = true };
+
+        Assert.Equal(["1 c: j is not running", "4 c: j recovered"], story.Play(".").Sent);
+        Assert.StartsWith("it has not started. Run 'dcron doctor'", story.Messages[0].Alerts[0].Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_was_judged_under_a_wrong_clock_hides_no_later_failure()
+    {
+        var story = new AlertStory(Channel("c"));
+        story.Store(new AlertEntry { Watches = [new Watch("j", Story.Noon.AddDays(1), [])] });
+
+        Assert.Equal(["1 c: j failed"], story.Play("F").Sent);
+    }
 
     [Fact]
     public void A_hung_run_fires_until_it_has_ended_and_the_job_has_succeeded()
@@ -177,7 +235,7 @@ public sealed class AlertLifecycleSpec
         var hung = ExecutionId.Scheduled(JobId.Of("j"), Story.Noon);
         story.Job = story.Job! with
         {
-            DurationRecord = TimeSpan.FromSeconds(4),
+            Durations = new Durations(null, TimeSpan.FromSeconds(4), 5),
             Open = [hung],
             Runs = [new RunTimes(hung, null, TimeSpan.Zero, TimeSpan.FromMinutes(6), Story.Noon)],
         };

@@ -31,7 +31,7 @@ internal static class Scene
 
     public static JsonElement Json(string members) => JsonElement.Parse($"{{{members.Replace('\'', '"')}}}");
 
-    public static ForecastInput With(params IEnumerable<JobView> jobs) => ForecastInput.Of(jobs, [Node("a"), Node("b")], CalendarCatalogue.Empty, []);
+    public static ForecastInput With(params JobView[] jobs) => ForecastInput.Of(jobs, [Node("a"), Node("b")], CalendarCatalogue.Empty, []);
 
     private static NodeView Node(string name) =>
         new(name, name, [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty.Add("host", name), "up", 0, 0, 0, null);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Core.Alerts;
 using Dcron.Core.Changes;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
@@ -52,7 +53,7 @@ public sealed class WatchedViewsSpec
     [InlineData("a", false, 54, null)]
     [InlineData("a", false, 56, "unreported: not reported yet by node a: runs due since 2026-11-24T13:00:00Z")]
     [InlineData("c", false, 1, "unreported: not reported yet by node c: the node is not connected")]
-    [InlineData("b", false, 56, "cannot run: no node can run it now: b is drained")]
+    [InlineData("b", false, 56, null)]
     [InlineData("a", true, 56, null)]
     [InlineData("c", true, 1, "cannot run: no node with this crontab line is up (c)")]
     public void Health_depends_only_on_the_nodes_that_have_the_line(string node, bool once, int minutes, string? expected)
@@ -61,7 +62,7 @@ public sealed class WatchedViewsSpec
 
         var health = JobsHealth.Of([Job("other", "@hourly"), Line(node, once)], new JobBlockers(nodes, _ => true, Now.AddMinutes(minutes)));
 
-        Assert.Equal(expected, health.Failing.Select(job => $"{job.What}: {job.Reason}").SingleOrDefault());
+        Assert.Equal(expected, health.Failing.Select(job => $"{job.What}: {job.Finding.Cause}").SingleOrDefault());
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
 using Dcron.Core.Primitives;
@@ -27,7 +28,7 @@ public sealed class JobsHealthSpec
     [InlineData("failed", Outcome.TimedOut, "timed out: too slow")]
     [InlineData("of-a-later-release", Outcome.Succeeded, "failed: of-a-later-release")]
     public void A_job_is_failing_while_an_alert_fires_or_its_last_run_failed(string alerts, Outcome last, string? expected) =>
-        Assert.Equal(expected, JobsHealth.ProblemOf(Job("a", alerts, last), null) is { } problem ? $"{problem.What}: {problem.Reason}" : null);
+        Assert.Equal(expected, JobFindings.Of(Job("a", alerts, last), null) is { } problem ? $"{problem.What}: {problem.Finding.Cause}" : null);
 
     [Theory]
     [InlineData(2, 1)]

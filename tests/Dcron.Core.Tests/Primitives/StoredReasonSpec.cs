@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -112,11 +113,30 @@ public sealed class StoredReasonSpec
         (string Name, Func<string, bool> Applies)[] classes =
         [
             ("dependency", StoredReason.IsDependency), ("misfire", StoredReason.IsMisfire), ("intended", StoredReason.IsIntendedSkip),
-            ("overlap", StoredReason.IsOverlap), ("no-node", StoredReason.IsNoNode), ("not-allowed", StoredReason.IsNotAllowed),
+            ("overlap", StoredReason.IsOverlap), ("no-node", text => StoredReason.Classify(text) == MissReason.NoNode),
+            ("not-allowed", StoredReason.IsNotAllowed),
             ("node-fault", StoredReason.IsNodeFault), ("cut-off", StoredReason.IsLegacyCutOff),
         ];
 
         Assert.Equal(expected, string.Join(' ', classes.Where(one => one.Applies(reason)).Select(one => one.Name)));
+    }
+
+    [Theory]
+    [InlineData("calendar 'holidays': 2026-12-25", MissReason.Calendar, true)]
+    [InlineData("misfire: the job was paused from 2026-11-24T12:00:00Z; the policy is skip", MissReason.Paused, true)]
+    [InlineData("cooldown: the previous run ended at 2026-11-24T12:00:00Z", MissReason.Cooldown, true)]
+    [InlineData("overlap: j@1 was still open", MissReason.Overlap, true)]
+    [InlineData("after: 'a' has no part in this run, so 'b' did not run", MissReason.NotRequired, true)]
+    [InlineData("after: 'a' failed, so 'b' did not run", MissReason.Upstream, false)]
+    [InlineData("the line is inactive on node a; 'dcron doctor' says why", MissReason.LineInactive, false)]
+    [InlineData("declined: the crontab line has changed on node a, or cannot be read there", MissReason.LineInactive, false)]
+    [InlineData("node a has no record of this due time; it may have run", MissReason.NoRecord, false)]
+    [InlineData("a reason of a later release", MissReason.Unclassified, false)]
+    public void Only_a_skip_that_a_user_intended_raises_no_alert(string reason, MissReason expected, bool isIntended)
+    {
+        var skip = new LastOutcome(ExecutionId.Scheduled(JobId.Of("j"), DateTimeOffset.UnixEpoch), Outcome.Skipped, reason, DateTimeOffset.UnixEpoch);
+
+        Assert.Equal((expected, isIntended), (StoredReason.Classify(reason), Setback.Of(skip) is null));
     }
 
     [Theory]

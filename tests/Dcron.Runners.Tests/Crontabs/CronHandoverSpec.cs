@@ -20,7 +20,7 @@ public sealed class CronHandoverSpec : IDisposable
     {
         using (StartCron())
         {
-            Assert.Single(machine.Start().Unreadable);
+            Assert.Single(machine.Start().Inactive);
             Assert.Equal("app", machine.Settle());
             machine.AssertProblem("a cron daemon is running");
         }

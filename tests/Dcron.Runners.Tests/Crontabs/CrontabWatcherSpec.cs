@@ -33,7 +33,7 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         File.Delete(path);
         Assert.Equal("", machine.Settle());
-        Assert.True(machine.Last is { Unreadable: [], Problems: [] });
+        Assert.True(machine.Last is { Inactive: [], Problems: [] });
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Write(Jobs, "@hourly alice b\n");
         Assert.Equal("a, b", machine.Settle());
 
-        Assert.Equal(names[1], Assert.Single(machine.Start().Unreadable));
+        Assert.Equal(names[1], Assert.Single(machine.Start().Inactive).Job);
         machine.Accounts["alice"] = uid;
 
         machine.Settle();
@@ -118,7 +118,7 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("a", machine.Settle());
         Assert.NotEmpty(machine.Last.Problems);
-        Assert.Equal(name, Assert.Single(machine.Start().Unreadable));
+        Assert.Equal(name, Assert.Single(machine.Start().Inactive).Job);
         await ShellAsync("rm app && mv away app");
         Assert.Equal("a", machine.Settle());
     }
@@ -144,7 +144,7 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("", machine.Settle());
         machine.AssertProblem(problem);
-        Assert.Equal(name, Assert.Single(machine.Last.Unreadable));
+        Assert.Equal(name, Assert.Single(machine.Last.Inactive).Job);
     }
 
     [Fact]

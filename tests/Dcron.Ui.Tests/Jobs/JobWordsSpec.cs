@@ -34,7 +34,7 @@ public sealed class JobWordsSpec
         var name = JobId.Of("a");
         var job = new JobView(new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [], []);
 
-        Assert.Equal(("warn", "Cannot run"), JobWords.Status(job, "none of 3 executors has gpu=a100"));
+        Assert.Equal(("warn", "Cannot run"), JobWords.Status(job, new JobProblem(MissReason.NoNode, "none of 3 executors has gpu=a100")));
         Assert.Equal(("ok", "Scheduled"), JobWords.Status(job));
         Assert.Equal(("stopped", "Upstream job paused"), JobWords.Status(job, isUpstreamPaused: true));
         Assert.Equal(("bad", "Failing: missed deadline"), JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] }));

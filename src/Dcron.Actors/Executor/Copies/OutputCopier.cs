@@ -44,7 +44,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     private static OutputBuffer ForHistory(OutputBuffer output, List<CopyResult> results)
     {
         var failed = results.FindAll(result => result.Failure is not null);
-        foreach (var result in failed) output.Append($"\n[not copied to {Name(result.Copy)}: {result.Failure}]\n");
+        foreach (var result in failed) output.Append($"\n{OutputNotes.NotCopied}{Name(result.Copy)}: {result.Failure}]\n");
         if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory)) return output;
         var note = new OutputBuffer();
         note.Append(string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.Place)));

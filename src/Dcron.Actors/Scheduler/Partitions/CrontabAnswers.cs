@@ -37,6 +37,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
             Pauses = [.. mirrors.Select(PauseOf).OfType<LinePause>()],
             Executions = [.. mirrors.SelectMany(job => job.Open).Where(open => open.KillReason is not null || Mirrors.IsRequested(open, now))],
             Duplicates = [.. duplicates.Where(one => one.Yields).Select(one => new DuplicateLine(one.Line.Name, one.Of))],
+            ResetsClock = node.MustResetClock,
             IsProvisional = awaitsNodes && duplicates.Exists(one => one is { Yields: true, Kind: Duplication.UnknownMachine }),
             Problems = [.. problems.Take(MaxProblems)],
         };

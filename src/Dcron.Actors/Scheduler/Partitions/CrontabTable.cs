@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
@@ -72,6 +73,15 @@ internal sealed class CrontabTable(JobTable jobs)
         if (after is not null) Index(after, isPresent: true);
     }
 
+    /// <summary>Why none of its nodes can read the line of a job; null: one can, or none says so.</summary>
+    public string? WhyInactive(JobDefinition? job)
+    {
+        if (job?.Crontab is not { } source || holders[job.Name].Count > 0) return null;
+        foreach (var node in source.Nodes)
+            if (Find(node)?.Inactive.GetValueOrDefault(job.Name) is { } cause) return StoredReason.Inactive(node, cause);
+        return null;
+    }
+
     /// <summary>The node that may still start a paused plain line; null: there is none.</summary>
     public string? UnconfirmedPause(JobState? job) =>
         job is { Pause: not null, Definition.Crontab: { IsLocal: true, Nodes: [var node] } } && Find(node)?.Paused.Contains(job.Name) != true ? node : null;
@@ -117,6 +127,14 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
     public CrontabDeclaration Declaration { get; } = declaration;
 
     public Dictionary<JobId, DeclaredLine> Own { get; } = declaration.Lines.Where(line => isOwn(line.Job.Name)).ToDictionary(line => line.Job.Name);
+
+    /// <summary>The causes, by job.</summary>
+    public Dictionary<JobId, string> Inactive { get; } = declaration.Inactive.Where(line => isOwn(line.Job)).ToDictionary(line => line.Job, line => line.Cause);
+
+    /// <summary>As in <see cref="IOutcomeContext.SuspendedUntil"/>.</summary>
+    public DateTimeOffset? SuspendedUntil { get; set; }
+
+    public bool MustResetClock { get; set; }
 
     /// <summary>Paused on the node, with no resume on its way there.</summary>
     public ImmutableHashSet<JobId> Paused { get; set; } = [];

@@ -17,7 +17,11 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
         Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch ? Of(watch, job.CreatedAt) : [];
 
     private static ImmutableArray<JobAlert> Of(Watch watch, DateTimeOffset since) =>
-        [.. from alert in watch.Open where alert.At >= since select new JobAlert(alert.Kind.Word(), alert.At, AlertWords.CurrentCause(alert))];
+    [
+        .. from alert in watch.Open
+           where alert.At >= since
+           select new JobAlert(alert.Kind.Word(), alert.At, AlertWords.CurrentCause(alert)) { Reason = alert.Reason },
+    ];
 
     public void ApplyTo(Partition partition)
     {

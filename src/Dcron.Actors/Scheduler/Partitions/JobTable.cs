@@ -35,6 +35,10 @@ internal sealed class JobTable
     public IEnumerable<JobState> OpenSince(DateTimeOffset instant) =>
         jobs.Values.Where(job => !job.Open.IsEmpty).Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
 
+    /// <summary>All jobs, except the steady ones that are armed in this time and in no other: making their state costs too much.</summary>
+    public IEnumerable<JobState> NotOnTime(DateTimeOffset from, DateTimeOffset through) =>
+        Unsteady.Concat(steady.Values.Where(job => !job.IsArmedWithin(from, through) || job.Before.Definition.Crontab is not null).Select(job => job.State));
+
     /// <summary>The process of each attempt that is open.</summary>
     public IEnumerable<(JobId Job, Incarnation On)> Placements =>
         jobs.Values.Where(job => !job.Open.IsEmpty).SelectMany(job => job.Open.SelectMany(open => open.Attempts), (job, attempt) => (job.Name, attempt.On))

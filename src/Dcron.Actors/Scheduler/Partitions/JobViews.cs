@@ -28,6 +28,7 @@ internal static class JobViews
             Counters = job.Counters,
             Recent = job.Recent,
             ConsecutiveFailures = job.ConsecutiveFailures,
+            Problem = partition.Outcomes.ProblemOf(job, now),
             Alerts = partition.Alerts.Of(job),
             NextExcluded = excluded,
             CooldownUntil = job.CooldownUntil,
@@ -73,7 +74,7 @@ internal static class JobViews
 
     private const string InDoubt = "its node is down and the attempt may or may not have started: waiting for the node to return and report";
 
-    private static AttemptView Of(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
+    public static AttemptView Of(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
     {
         DateTimeOffset? started = partition.Started.TryGetValue(attempt.Id, out var at) ? at : attempt.Result?.StartedAt;
         var waits = started is null ? OverlapRules.WhyItWaits(job, open, attempt, now) : null;

@@ -107,6 +107,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public WorkSampler Sampler { get; } = new(new StallTimes(settings.StallAfter));
 
+    public OutcomeMonitor Outcomes => field ??= new(this);
+
     public PresumedResults PresumedResults { get; } = new();
 
     /// <summary>Processes that spoke of an attempt which they do not have, each told of once.</summary>
@@ -245,9 +247,15 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public WorkSample SampleWork(DateTimeOffset now)
     {
-        var jobs = Jobs.OpenSince(Sampler.Cutoff(now)).Where(job => !job.Definition.IsLocal && Quarantine.FaultOf(job.Name) is null);
+        var jobs = Jobs.OpenSince(Sampler.Cutoff(now))
+            .Where(job => job.Definition.Crontab is not { IsLocal: true } line || Outcomes.IsWorking(line.Nodes[0]))
+            .Where(job => Quarantine.FaultOf(job.Name) is null);
         var context = new SampleContext(now, Since, Started, Nodes.Eligible, Jobs.Find, UncertainNodes.IsAbout);
-        return Sampler.Sample(jobs, context) with { Quarantined = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })] };
+        return Sampler.Sample(jobs, context) with
+        {
+            Quarantined = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })],
+            Misses = Outcomes.Review(now),
+        };
     }
 
     public void Requeue(JobId id, JobState? job, PlanningContext context)

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -38,6 +39,8 @@ internal sealed partial class PartitionRound
         }
 
         if (Crontabs.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation) return CrontabAnswers.Rejection(report);
+        watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
+        watching.MustResetClock &= report.IsClockSetBack;
         Reconcile(watching, report);
         var answer = new CrontabAnswers(partition, watching, now).To(report, AwaitsDeclarations);
         watching.Paused = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
@@ -58,10 +61,14 @@ internal sealed partial class PartitionRound
 
     private void Reconcile(WatchingNode node, CrontabReport report)
     {
-        var name = node.Node.Name;
+        var (name, latest) = (node.Node.Name, Instants.Later(now, report.Clock));
         foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
             Define(line.Job, Instants.Earlier(line.Since, now), line.Pause);
-        foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job))) Apply(skip.Job, decision => Mirrors.Record(decision, skip));
+        // The node's clock was reset, or its state was lost.
+        foreach (var id in Crontabs.JobsOf(name).Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
+            Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
+        foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job)).Concat(GapsIn(node, report)).OrderBy(skip => skip.Through))
+            Apply(skip.Job, decision => Mirrors.Record(decision, skip));
         foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) Record(run, report.Clock);
 
         var (known, paused) = (report.Results.Runs.Select(run => run.Execution.Id).ToHashSet(), report.Paused.ToHashSet());
@@ -79,9 +86,36 @@ internal sealed partial class PartitionRound
         }
     }
 
+    // Only a complete report has the runs that are unfinished, and only an unchanged line has the schedule that they came from.
+    private List<SkipRecord> GapsIn(WatchingNode node, CrontabReport report)
+    {
+        var skips = report.Results.Skips.ToLookup(skip => skip.Job);
+        return !report.IsComplete ? [] :
+        [
+            .. from runs in report.Results.Runs.GroupBy(run => run.Job)
+               where IsMirrorOn(node.Node.Name, runs.Key)
+               let job = partition.Jobs.Find(runs.Key)!
+               where job.Definition.Equals(node.Own.GetValueOrDefault(runs.Key)?.Job)
+               from gap in Mirrors.Gaps(job, skips[runs.Key], runs)
+               select gap,
+        ];
+    }
+
+    /// <summary>The node resets all its plain lines, and their mirrors follow its next report. Null: the job is none of a suspended node.</summary>
+    private JobReply.Accepted? AskToResetClock(JobCommand command)
+    {
+        if (command is not JobCommand.ResetClock || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job) return null;
+        if (Crontabs.Find(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node) return null;
+        node.MustResetClock = true;
+        AskToSync(node);
+        return new JobReply.Accepted(JobChange.Updated, job.Revision, []);
+    }
+
     private void Record(LocalRun run, DateTimeOffset nodeClock)
     {
         Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
+        if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
+            partition.Sampler.Note(Incarnation.Local, new Report.Started(last.Id, start), now);
         if (run.StartedAt is not { } at || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsOver: false } attempt]) return;
         if (!partition.HasStarted(attempt.Id)) NoteStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
     }
@@ -109,6 +143,7 @@ internal sealed partial class PartitionRound
         Crontabs.Contested.Remove(id);
         if (job is { Definition.Crontab: null }) return;
         var current = job is { Deleted: false } ? job.Definition : null;
+        if (Crontabs.WhyInactive(current) is not null) return;
         if (OnceLines.Elect(current, holders, Crontabs.HasDeclared, node => Targeting.Find(context.Nodes, node) is not null, AwaitsDeclarations)
             is not { } elected)
         {

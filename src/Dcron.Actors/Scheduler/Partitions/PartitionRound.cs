@@ -39,6 +39,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         var known = context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
         var reply = LabelLimits.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
             ?? WatchedJobs.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job), Crontabs.HasDeclared)
+            ?? AskToResetClock(asked.Command)
             ?? RefuseClosing(asked.Command)
             ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
         var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log");

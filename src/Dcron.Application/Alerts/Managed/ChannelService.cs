@@ -11,28 +11,11 @@ using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, st
 
 namespace Dcron.Application.Alerts.Managed;
 
-public enum ChannelStatus
-{
-    Ok,
-    Broken,
-    Overridden,
-    Failing,
-}
-
-/// <summary>A channel as callers see it.</summary>
-/// <param name="Managed">Null: it is in a configuration file.</param>
-/// <param name="Problem">Empty if the status is ok.</param>
-public sealed record ChannelInfo(string Name, string Type, string Receives, ManagedChannel? Managed, ChannelStatus Status, string Problem)
-{
-    /// <summary>The latest delivery that was attempted.</summary>
-    public Delivery? Latest { get; init; }
-}
-
 /// <param name="Unreached">The nodes that did not confirm the change in time.</param>
 public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> Unreached);
 
 /// <summary>Lists the notification channels, and changes the managed ones. A credential is encrypted here, and nothing returns it.</summary>
-public sealed class ChannelService(CallerContext access, IChannelClient client, ChannelCopy copy, ChannelDirectory directory, AlertService alerts)
+public sealed class ChannelService(CallerContext access, IChannelClient client, ChannelCopy copy, ChannelDirectory directory, ChannelList list)
 {
     /// <summary>Whether an email channel can do without a mail server of its own.</summary>
     public bool HasDefaultMailServer
@@ -45,24 +28,10 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         }
     }
 
-    /// <summary>By name. A managed channel comes before the one in a file that overrides it.</summary>
     public async Task<IReadOnlyList<ChannelInfo>> ListAsync(CancellationToken cancel)
     {
         access.Demand(Right.SeeAll);
-        await client.LoadAsync(cancel);
-        var before = copy.Current.Value.Channels;
-        var shown = await alerts.ShowAsync(null, null, 0, cancel);
-        var managed = copy.Current.Value.Channels;
-        // The scheduler's files count, and this node may not have the same ones.
-        var inFiles = shown.Channels
-            .Where(view => directory.FromFiles.Policy.Find(view.Name) is not null || !before.Concat(managed).Any(channel => channel.Name == view.Name))
-            .Select(view => new ChannelInfo(view.Name, view.Type, view.Gets, null, ChannelStatus.Ok, ""));
-        var attempted = shown.Deliveries.Where(delivery => delivery.IsOver || delivery.Detail.Length > 0 && delivery.Tries > 0).ToLookup(one => one.Channel);
-        return
-        [
-            .. from info in managed.Select(InfoOf).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal)
-               select info.Status == ChannelStatus.Overridden ? info : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
-        ];
+        return await list.ReadAsync(cancel);
     }
 
     public async Task<ChannelInfo> ShowAsync(string name, CancellationToken cancel) =>
@@ -92,7 +61,7 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         var answer = await SendAsync(change with { Command = ChannelRules.Describe(before, values) }, put, cancel);
         var saved = copy.Current.Value.Channels.FirstOrDefault(channel => channel.Name == name && channel.Ciphertext == put.Channel.Ciphertext);
         var kind = !answer.Changed ? JobChange.None : stored is null ? JobChange.Created : JobChange.Updated;
-        return new ChannelSaved(InfoOf(saved ?? put.Channel), kind, answer.Unreached);
+        return new ChannelSaved(list.InfoOf(saved ?? put.Channel), kind, answer.Unreached);
     }
 
     /// <returns>The nodes that did not confirm it in time.</returns>
@@ -103,13 +72,6 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         if (await FindAsync(name, cancel) is not { } stored) throw await IsInFileAsync(name, null, cancel) ? InFile(name) : NotFound(name);
         var was = $"was {ChannelRules.Describe(ChannelField.NoValues, stored.Settings)}";
         return (await SendAsync(change with { Command = was }, new ChannelCommand.Delete(name), cancel)).Unreached;
-    }
-
-    private static ChannelInfo WithLatest(ChannelInfo info, Delivery? latest)
-    {
-        if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered }) return info with { Latest = latest };
-        var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";
-        return info with { Latest = latest, Status = ChannelStatus.Failing, Problem = problem };
     }
 
     private static RefusalException NotFound(string name) => new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Of(name)}' does not exist.");
@@ -148,14 +110,5 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
     {
         var answer = await access.ChangeAsync(Right.Administer, change, () => client.SendAsync(command, cancel), cancel);
         return answer.Refusal.Length == 0 ? answer : throw new RefusalException(ProblemKind.ClusterRefused, answer.Refusal);
-    }
-
-    private ChannelInfo InfoOf(ManagedChannel channel)
-    {
-        if (directory.FromFiles.Policy.Find(channel.Name) is not null)
-            return new ChannelInfo(channel.Name, channel.Type, "nothing", channel, ChannelStatus.Overridden, ChannelDirectory.Overridden);
-        var (settings, problem) = (directory.Effective, directory.Effective.Broken.GetValueOrDefault(channel.Name));
-        var receives = settings.Policy.Find(channel.Name)?.Describe() ?? "";
-        return new ChannelInfo(channel.Name, channel.Type, receives, channel, problem is null ? ChannelStatus.Ok : ChannelStatus.Broken, problem ?? "");
     }
 }

@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using Dcron.Core.Health;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>
+/// Applies <see cref="OutcomeCheck"/> to all jobs of a partition, and keeps the problems that last. The wait keeps a failover, a clock jump
+/// or a report in flight from raising one. Not durable: a successor finds them again.
+/// </summary>
+internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
+{
+    private readonly StallTimes times = new(partition.Settings.StallAfter);
+
+    // Most jobs are rarely due, and evaluating each schedule in each pass would keep an idle node busy.
+    private readonly Dictionary<JobId, (DateTimeOffset Cursor, DateTimeOffset UpdatedAt, DateTimeOffset? Due)> firstDue = [];
+    private Dictionary<JobId, DateTimeOffset> symptomSince = [];
+    private Dictionary<JobId, JobProblem> problems = [];
+
+    public DateTimeOffset Now { get; private set; }
+
+    public DateTimeOffset Horizon => Now + partition.Settings.ArmAhead;
+
+    public IReadOnlyCollection<JobId> Jobs => problems.Keys;
+
+    /// <summary>As in <see cref="Core.Alerts.JobAlertFacts.IsSettled"/>.</summary>
+    public bool IsSettled { get; private set; }
+
+    /// <summary>Checked again, so that a view shows a repair at once.</summary>
+    public JobProblem? ProblemOf(JobState job, DateTimeOffset now)
+    {
+        if (!problems.ContainsKey(job.Name)) return null;
+        Now = now;
+        return Check(job);
+    }
+
+    /// <summary>One pass over all jobs. Returns the symptoms, as in <see cref="WorkSample.Misses"/>.</summary>
+    public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Review(DateTimeOffset now)
+    {
+        (Now, IsSettled) = (now, (now - partition.Since).Duration() >= 2 * times.StallAfter);
+        if (firstDue.Count > 2 * partition.Jobs.Count) firstDue.Clear();
+        var (since, lasting) = (new Dictionary<JobId, DateTimeOffset>(), new Dictionary<JobId, JobProblem>());
+        var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
+        foreach (var job in partition.Jobs.NotOnTime(now - times.Late, Horizon + times.Late))
+        {
+            if (Check(job) is not { } problem) continue;
+            var first = since[job.Name] = Instants.Earlier(symptomSince.GetValueOrDefault(job.Name, now), now);
+            misses.Add((job.Definition.IsLocal ? job.Definition.Crontab!.Nodes[0] : null, job.Name, problem.Reason));
+            if (now - first >= times.Hold || problem.Reason == MissReason.LineInactive) lasting[job.Name] = problem;
+        }
+
+        foreach (var job in lasting.Keys.Union(problems.Keys))
+            if (lasting.GetValueOrDefault(job) != problems.GetValueOrDefault(job)) partition.Feed.Note(job);
+        (symptomSince, problems) = (since, lasting);
+        return misses.DrainToImmutable();
+    }
+
+    public DateTimeOffset? FirstUnsettled(JobState job)
+    {
+        if (firstDue.TryGetValue(job.Name, out var known) && (known.Cursor, known.UpdatedAt) == (job.Cursor, job.UpdatedAt) && !(known.Due <= Now))
+            return known.Due;
+        var due = job.Definition.IsLocal ? job.Definition.NextDue(job.Cursor) : job.NextDue;
+        firstDue[job.Name] = (job.Cursor, job.UpdatedAt, due);
+        return due;
+    }
+
+    public DateTimeOffset? StartOf(AttemptId attempt) => partition.Started.TryGetValue(attempt, out var at) ? at : null;
+
+    public bool IsWorking(string node) => Targeting.Find(partition.Nodes.Eligible, node) is not null;
+
+    public bool IsQueueMoving(string node) => partition.Sampler.IsQueueMoving(node);
+
+    public TimeSpan NodeGrace(JobState job) =>
+        partition.Nodes.Eligible.Any(node => Targeting.Matches(job.Definition.Demand, node)) ? TimeSpan.Zero : partition.Settings.NoNodeGrace;
+
+    public string? WhyInactive(JobState job) => partition.Crontabs.WhyInactive(job.Definition);
+
+    public DateTimeOffset? SuspendedUntil(string node) => partition.Crontabs.Find(node)?.SuspendedUntil;
+
+    public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) =>
+        StoredReason.Display(JobViews.Of(job, open, attempt, partition, Now).Reason);
+
+    // A quarantined job has a finding of its own, and its schedule may throw.
+    private JobProblem? Check(JobState job)
+    {
+        try
+        {
+            return partition.Quarantine.FaultOf(job.Name) is null ? OutcomeCheck.Find(job, this, times.Late) : null;
+        }
+        catch (Exception e)
+        {
+            return new JobProblem(MissReason.Unclassified, $"its due times cannot be checked: {e.Message}");
+        }
+    }
+}

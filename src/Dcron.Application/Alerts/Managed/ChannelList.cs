@@ -1,0 +1,62 @@
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Channels;
+using Dcron.Core.Alerts;
+using Dcron.Core.Channels;
+
+namespace Dcron.Application.Alerts.Managed;
+
+public enum ChannelStatus
+{
+    Ok,
+    Broken,
+    Overridden,
+    Failing,
+}
+
+/// <summary>A channel as callers see it.</summary>
+/// <param name="Managed">Null: it is in a configuration file.</param>
+/// <param name="Problem">Empty if the status is ok.</param>
+public sealed record ChannelInfo(string Name, string Type, string Receives, ManagedChannel? Managed, ChannelStatus Status, string Problem)
+{
+    /// <summary>The latest delivery that was attempted.</summary>
+    public Delivery? Latest { get; init; }
+}
+
+/// <summary>The notification channels with their status. It checks no rights.</summary>
+public sealed class ChannelList(IChannelClient client, ChannelCopy copy, ChannelDirectory directory, IAlertClient alerts)
+{
+    /// <summary>By name. A managed channel comes before the one in a file that overrides it.</summary>
+    public async Task<IReadOnlyList<ChannelInfo>> ReadAsync(CancellationToken cancel)
+    {
+        await client.LoadAsync(cancel);
+        var before = copy.Current.Value.Channels;
+        var shown = await alerts.AskAsync(new ShowAlerts([], "", "", 0), cancel);
+        var managed = copy.Current.Value.Channels;
+        // The scheduler's files count, and this node may not have the same ones.
+        var inFiles = shown.Channels
+            .Where(view => directory.FromFiles.Policy.Find(view.Name) is not null || !before.Concat(managed).Any(channel => channel.Name == view.Name))
+            .Select(view => new ChannelInfo(view.Name, view.Type, view.Gets, null, ChannelStatus.Ok, ""));
+        var attempted = shown.Deliveries.Where(delivery => delivery.IsOver || delivery.Detail.Length > 0 && delivery.Tries > 0).ToLookup(one => one.Channel);
+        return
+        [
+            .. from info in managed.Select(InfoOf).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal)
+               select info.Status == ChannelStatus.Overridden ? info : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
+        ];
+    }
+
+    internal ChannelInfo InfoOf(ManagedChannel channel)
+    {
+        if (directory.FromFiles.Policy.Find(channel.Name) is not null)
+            return new ChannelInfo(channel.Name, channel.Type, "nothing", channel, ChannelStatus.Overridden, ChannelDirectory.Overridden);
+        var (settings, problem) = (directory.Effective, directory.Effective.Broken.GetValueOrDefault(channel.Name));
+        var receives = settings.Policy.Find(channel.Name)?.Describe() ?? "";
+        return new ChannelInfo(channel.Name, channel.Type, receives, channel, problem is null ? ChannelStatus.Ok : ChannelStatus.Broken, problem ?? "");
+    }
+
+    private static ChannelInfo WithLatest(ChannelInfo info, Delivery? latest)
+    {
+        if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered }) return info with { Latest = latest };
+        var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";
+        return info with { Latest = latest, Status = ChannelStatus.Failing, Problem = problem };
+    }
+}

@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Findings;
+using Dcron.Core.Health;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Application.Health;
+
+/// <summary>The findings about the scheduler and its store. Pure.</summary>
+internal static class ClusterChecks
+{
+    private const string CheckStore = "Check the store (disk, database or etcd)";
+
+    // The author of the pause that a restore sets first and lifts last. It is stored, so every release uses this name.
+    private const string Restorer = "backup restore";
+
+    /// <summary>For a check whose question got no answer.</summary>
+    public static Finding Unanswered(string check, string why) => new(check, "no-response", Severity.Critical, why, check switch
+    {
+        "cluster" => "Check that node's log for the seed nodes that it cannot join.",
+        "scheduler" => "Start a node with the scheduler role. After a crash, a standby takes over within seconds.",
+        "journal" => $"{CheckStore} and the log of the active scheduler.",
+        _ => "Check the log of the active scheduler.",
+    });
+
+    public static Finding Membership(ImmutableArray<NodeView> nodes)
+    {
+        var up = nodes.Count(node => node.Status == "up");
+        var detail = $"{up} of {nodes.Length} nodes are up";
+        return up == 0 ? Unanswered("cluster", detail) with { Code = "not-joined" }
+            : nodes.Any(NodeChecks.IsAway) ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
+            : Finding.Ok("cluster", detail);
+    }
+
+    // A pause is no fault, but whoever wonders why nothing runs may look here first.
+    public static Finding Scheduler(ClusterView cluster) => Finding.Ok("scheduler", $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
+        + (cluster.Pauses.IsEmpty ? "" : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.Covers))));
+
+    public static Finding Journal(ClusterView cluster) => cluster.PartitionsDown == 0
+        ? Finding.Ok("journal", $"All {cluster.Partitions} partitions can write")
+        : Unanswered("journal", $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
+            + "but their jobs make no other progress") with { Code = "journal-down" };
+
+    public static Finding Store(StoreStatus store) => store.IsHealthy
+        ? Finding.Ok("store", store.Description)
+        : new("store", "store-unhealthy", store.IsCritical ? Severity.Critical : Severity.Warning, store.Description, store.Remedy);
+
+    public static Finding UnknownFormat(string why) => new(
+        "format", "store-unreachable", Severity.Warning, $"The store {why}, so its format is unknown", $"{CheckStore} and this node's connection to it.");
+
+    public static Finding History(ImmutableArray<HistoryHealth> found)
+    {
+        if (found.IsEmpty) return Warning("history-unreachable", "No history writer is responding");
+        if (found.FirstOrDefault(one => one.Failing is not null) is { } failing)
+            return Warning("history-failing", $"History writes have been failing since {failing.Since:u}. {failing.Failing}");
+
+        // All are shown, since a rejected record or an eviction is reported for long and must not hide a later problem.
+        string[] warnings =
+        [
+            .. First(one => one.CleanupFailure),
+            .. First(one => one.Refused > 0 ? $"The store rejected {found.Sum(each => each.Refused)} records. Latest error: {one.LatestRefusal}" : ""),
+            .. First(one => one.LowSpace),
+            .. First(one => one.Eviction),
+        ];
+        return warnings.Length == 0
+            ? Finding.Ok("history", "Results are being recorded")
+            : Warning("history-incomplete", warnings.Aggregate((a, b) => $"{a.TrimEnd('.')}. {b}"));
+
+        IEnumerable<string> First(Func<HistoryHealth, string> warning) => found.Select(warning).Where(text => text.Length > 0).Take(1);
+
+        static Finding Warning(string code, string cause) =>
+            new("history", code, Severity.Warning, cause, "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md.");
+    }
+
+    public static Finding Settings(ImmutableArray<NodeView> nodes) => nodes.Where(node => node.Disagreement is not null).ToList() is { Count: > 0 } differing
+        ? new Finding(
+            "settings", "settings-differ", Severity.Warning, string.Join("; ", differing.Select(node => $"node {node.Name}: {node.Disagreement}")),
+            "Use the same values for these settings on all nodes, and reload or restart the nodes that you change.")
+        : Finding.Ok("settings", "Cluster-wide settings match on all nodes");
+
+    public static IEnumerable<Finding> Pauses(ClusterView cluster) =>
+        from pause in cluster.Pauses
+        where pause.Label is null
+        select pause.By == Restorer
+            ? new Finding(
+                "restore", "restore-unfinished", Severity.Critical, $"Jobs may be missing, and all are paused: {pause.Reason}",
+                "Unless the restore is still running, repeat 'dcron backup restore' with the same file. Do not resume jobs before it has finished.")
+            : new Finding("pause", "all-paused", Severity.Warning, Describe(pause), "Run 'dcron cluster resume' to resume them.") { Since = pause.At };
+
+    public static IEnumerable<Finding> Awaited(IEnumerable<AwaitedNode> nodes) =>
+        from node in nodes
+        let attempts = node.Attempts == 1 ? "1 attempt is" : $"{node.Attempts} attempts are"
+        select new Finding(
+            "awaited", "node-awaited", Severity.Warning, $"{node.Name} is away, and {attempts} awaited until {Instants.Text(node.Until)}",
+            $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it.")
+            .OfNodes(node.Name);
+
+    public static IEnumerable<Finding> Stalls(ClusterView cluster) => cluster.Stalls is { } stalls
+        ? stalls.Select(stall => new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy) { Since = stall.Since }.OfNodes(stall.Node))
+        : [new Finding("work", "stalls-unknown", Severity.Warning, "stalls are not detected by the release of the active scheduler", "Upgrade all nodes.")];
+
+    private static string Describe(PauseRule pause) => $"All jobs are paused since {Instants.Text(pause.At)}"
+        + (pause.Until is { } until ? $" until {Instants.Text(until)}" : "") + (pause.By.Length > 0 ? $" by {pause.By}" : "")
+        + (pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "");
+}

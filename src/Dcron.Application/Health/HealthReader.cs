@@ -1,0 +1,106 @@
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
+using Dcron.Application.Access;
+using Dcron.Application.Alerts.Managed;
+using Dcron.Core.Alerts;
+using Dcron.Core.Findings;
+using Dcron.Core.Health;
+using Dcron.Core.Identity;
+
+namespace Dcron.Application.Health;
+
+/// <summary>Gathers the facts of the health checks, and returns the one list of findings. A question without an answer is a finding too.</summary>
+public sealed class HealthReader(
+    CallerViews views, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IAlertClient alerts, ChannelList channels,
+    IServiceProvider services, TimeProvider clock)
+{
+    // A probe that waits longer has usually given up already.
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>All findings that the caller may see.</summary>
+    public Task<HealthReport> ReadAsync(Caller caller, CancellationToken cancel) => ReadAsync(caller, ReportTimeout, isProbe: false, cancel);
+
+    /// <summary>The findings that cost little. Of jobs, it has only those that are not running.</summary>
+    public Task<HealthReport> ProbeAsync(CancellationToken cancel) => ReadAsync(Caller.Anybody, ProbeTimeout, isProbe: true, cancel);
+
+    private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)
+    {
+        using var timer = new CancellationTokenSource(timeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancel);
+        var (view, stop) = (views.Of(caller), either.Token);
+        var (nodes, cluster) = (view.Client.ListNodesAsync(stop), view.Client.ShowClusterAsync(stop));
+        List<Task<IEnumerable<Finding>>> checks =
+        [
+            Check("cluster", async () => [ClusterChecks.Membership(await nodes)]),
+            Check("scheduler", async () => [ClusterChecks.Scheduler(await cluster)]),
+            Check("journal", async () => [ClusterChecks.Journal(await cluster)]),
+            Check("history", async () => [ClusterChecks.History(await view.Client.CheckHistoryAsync(stop))]),
+            Check("settings", async () => [ClusterChecks.Settings(await nodes)]),
+            ReadStoreAsync(timeout / 4, cancel),
+        ];
+        await ((Task)cluster).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
+        if (!isProbe) checks.Add(Check("nodes", async () => NodeChecks.Of(await nodes, shown?.List, clock.GetUtcNow())));
+        if (shown is not null) checks.Add(isProbe ? Task.FromResult(ProbeWork(shown)) : ReadWorkAsync(shown));
+        if (shown is not null && !isProbe) checks.AddRange(Check("alerts", ReadAlertsAsync), Check("channels", ReadChannelsAsync));
+        return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)]);
+
+        async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
+        {
+            var jobs = await Check("work", async () =>
+            {
+                var model = await view.Jobs.FreshAsync(stop);
+                if (model.StaleSince is { } since) throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Text(since)}");
+                var all = allJobs.Cached;
+                var found = JobChecks.Of(model.Jobs, view.Warner.BlockersOf(known.Members), job => all.Find(job) is not null);
+                return JobChecks.WithPassed([.. ClusterChecks.Awaited(model.AwaitedNodes), .. found]);
+            });
+            var stalls = ClusterChecks.Stalls(known).ToList();
+            return [.. ClusterChecks.Pauses(known), .. stalls, .. jobs.Where(one => stalls.Count == 0 || one is not { Check: "work", Severity: Severity.Ok })];
+        }
+
+        async Task<IEnumerable<Finding>> ReadAlertsAsync() =>
+            JobChecks.Alerts((await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount);
+
+        async Task<IEnumerable<Finding>> ReadChannelsAsync() => caller.May(Right.SeeAll) ? JobChecks.Channels(await channels.ReadAsync(stop)) : [];
+
+        async Task<IEnumerable<Finding>> Check(string name, Func<Task<IEnumerable<Finding>>> read)
+        {
+            try
+            {
+                return await read();
+            }
+            catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
+            {
+                var finding = ClusterChecks.Unanswered(name, e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message);
+                return [name is "alerts" or "channels" ? finding with { Severity = Severity.Warning } : finding];
+            }
+        }
+    }
+
+    private IEnumerable<Finding> ProbeWork(ClusterView cluster)
+    {
+        if (cluster.Stalls is null) return [];
+        var stopped = allJobs.Cached.Jobs.Where(job => job.Problem is not null).Select(job => JobFindings.Of(job, null)?.Finding).OfType<Finding>();
+        return JobChecks.WithPassed([.. ClusterChecks.Stalls(cluster), .. JobFindings.Limit(stopped.Select(one => one with { Check = "work" }))], checks: 1);
+    }
+
+    // This read is the only check that touches the store, so it is how an idle cluster notices an outage.
+    private async Task<IEnumerable<Finding>> ReadStoreAsync(TimeSpan timeout, CancellationToken cancel)
+    {
+        List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store ? [ClusterChecks.Store(store)] : [];
+        if (services.GetService<FormatGate>() is not { } gate) return found;
+        try
+        {
+            return [.. found, Finding.Ok("format", await gate.DescribeAsync(cancel).WaitAsync(timeout, clock, cancel))];
+        }
+        catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
+        {
+            return [.. found, ClusterChecks.UnknownFormat(e is StoreUnavailableException ? "is unreachable" : "did not respond in time")];
+        }
+    }
+}

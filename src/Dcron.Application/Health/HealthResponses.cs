@@ -1,0 +1,41 @@
+using Dcron.Contracts.Responses;
+using Dcron.Core.Findings;
+
+namespace Dcron.Application.Health;
+
+/// <summary>Maps the list of findings to responses.</summary>
+public static class HealthResponses
+{
+    // The API must stay in the load balancer for any other problem, since that is repaired through it.
+    private static readonly string[] DecideReadiness = ["cluster", "scheduler", "journal"];
+
+    public static FindingsResponse ToResponse(this HealthReport report) => new(
+        report.Verdict, Release.Version, report.Severity == Severity.Critical ? ToResponse(report.Problems[0]) : null, [.. report.Findings.Select(ToResponse)]);
+
+    public static FindingResponse ToResponse(this Finding finding) =>
+        new(finding.Check, finding.Code, finding.Severity.ToString().ToLowerInvariant(), finding.Subject, finding.Cause, finding.Remedy, finding.Since);
+
+    /// <param name="hasDetails">False for a caller without a token, such as a load balancer, who is told no names.</param>
+    public static HealthResponse ToReadiness(this HealthReport report, bool hasDetails)
+    {
+        var checks = report.Findings.GroupBy(finding => finding.Check).ToDictionary(same => same.Key, same => ToCheck([.. same], hasDetails));
+        return new HealthResponse(checks.Values.Any(check => check.Status == "failed") ? "failed" : "ok", checks);
+    }
+
+    private static HealthCheckItem ToCheck(List<Finding> findings, bool hasDetails)
+    {
+        var worst = findings.MaxBy(finding => finding.Severity)!;
+        var detail = !hasDetails ? "" : worst is { Check: "work", IsProblem: true } ? SummaryOf(findings) : worst.Cause;
+        var isCritical = worst.Severity == Severity.Critical;
+        return DecideReadiness.Contains(worst.Check) || (worst.Code == "no-response" && isCritical)
+            ? new HealthCheckItem(isCritical ? "failed" : "ok", detail, Critical: false)
+            : new HealthCheckItem(worst.IsProblem ? "warning" : "ok", detail, isCritical);
+    }
+
+    // No job is named: the caller may be limited to labels.
+    private static string SummaryOf(List<Finding> work) => work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
+    {
+        [] => $"Jobs are not running: {string.Join(", ", work.Where(one => one.Job is not null).Select(one => one.Code).Distinct())}",
+        var stalls => $"Stalled: {NameList.Some(stalls)}",
+    };
+}

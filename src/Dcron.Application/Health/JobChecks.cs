@@ -1,0 +1,72 @@
+using Dcron.Application.Alerts.Managed;
+using Dcron.Core.Findings;
+using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Health;
+
+/// <summary>The findings about jobs, and about whether anybody hears of them. Pure.</summary>
+internal static class JobChecks
+{
+    private static readonly Finding[] Passed =
+    [
+        Finding.Ok("work", "Due work is starting, and results are arriving"),
+        Finding.Ok("targets", "every job has a matching node"),
+        Finding.Ok("parents", "all upstream jobs exist"),
+    ];
+
+    public static IEnumerable<Finding> Of(IReadOnlyList<JobView> jobs, JobBlockers blockers, Func<JobId, bool> exists)
+    {
+        var failing = JobsHealth.Of(jobs, blockers).Failing.Select(job => job.Finding);
+        // A job that is paused, or runs after any of several jobs, is not blocked by a missing one.
+        var lost = from job in jobs
+                   let missing = LostParents.Of(job.Definition, exists)
+                   where !missing.IsEmpty && blockers.Find(job)?.Reason != MissReason.UpstreamMissing
+                   select Advice(job, "parents", MissReason.UpstreamMissing.Code(), $"upstream job not found: {string.Join(", ", missing)}") with
+                   {
+                       Remedy = MissReason.UpstreamMissing.Remedy(""),
+                   };
+        // Such a schedule may be intended, and must not keep the cluster degraded.
+        var schedules = from job in jobs
+                        where job.Definition.Crontab is null
+                        from warning in ScheduleWarnings(job).Take(1)
+                        select Advice(job, "schedules", "schedule-suspect", warning);
+        return JobFindings.Limit(failing.Concat(lost).Concat(schedules));
+    }
+
+    /// <summary>Adds a passed check for each of the job checks that has no finding.</summary>
+    public static IEnumerable<Finding> WithPassed(List<Finding> found, int checks = int.MaxValue) =>
+        found.Concat(Passed.Take(checks).Where(passed => !found.Exists(one => one.Check == passed.Check)));
+
+    public static IEnumerable<Finding> Alerts(int firing) =>
+        firing == 0 ? [] : [new Finding("alerts", "alerts-firing", Severity.Warning, $"{firing} firing", "Run 'dcron alert status' to list them.")];
+
+    public static IEnumerable<Finding> Channels(IReadOnlyList<ChannelInfo> channels)
+    {
+        var findings = channels.Where(channel => channel.Status != ChannelStatus.Ok).Select(ProblemOf).ToList();
+        var count = channels.Count(channel => channel.Type != "letter");
+        if (count == 0)
+        {
+            findings.Add(new Finding(
+                "channels", "no-channel", Severity.Advice, "there is no notification channel, so nobody is notified when a job fails",
+                "Add one on the Alerts page of the web UI, or with 'dcron channel set NAME type=slack --ask url'."));
+        }
+
+        return findings.Count > 0 ? findings : [Finding.Ok("channels", count == 1 ? "1 notification channel" : $"{count} notification channels")];
+    }
+
+    private static Finding ProblemOf(ChannelInfo channel) => (channel.Status == ChannelStatus.Failing
+        ? new Finding(
+            "channels", "channel-failing", Severity.Warning, $"{channel.Name} is failing, because {channel.Problem}",
+            $"Correct the channel or its receiver, and run 'dcron channel test {channel.Name}'.")
+        : new Finding("channels", "channel-broken", Severity.Warning, $"{channel.Name} cannot send: {channel.Problem}", "")) with
+    {
+        Subject = $"channel/{channel.Name}",
+    };
+
+    private static IEnumerable<string> ScheduleWarnings(JobView job) =>
+        JobWarnings.OfSchedule(job.Definition.Schedule).Concat(OneOffs.Warnings(job.Definition.Schedule, job, job.UpdatedAt));
+
+    private static Finding Advice(JobView job, string check, string code, string cause) =>
+        new Finding(check, code, Severity.Advice, cause, "").OfJob(job.Definition.Name);
+}

@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using Dcron.Core.Findings;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Application.Health;
+
+/// <summary>The findings about nodes. Pure.</summary>
+internal static class NodeChecks
+{
+    // Bounded, because a node that was replaced under another name never returns.
+    private const int DownedWarningHours = 24;
+
+    public static bool IsAway(NodeView node) => node.Status is "unreachable" or "down";
+
+    /// <param name="list">Null: the cluster keeps none, or no scheduler responds.</param>
+    public static IEnumerable<Finding> Of(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
+    {
+        List<NodeView> nodes = [.. all];
+        var members = Members(nodes) ?? Downed(nodes, list, now) ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
+        return [members, Clocks(nodes), Versions(nodes), .. Reported(nodes), .. Advice(nodes)];
+    }
+
+    private static Finding? Members(List<NodeView> nodes)
+    {
+        if (nodes.FindAll(IsAway) is { Count: > 0 } away)
+            return Warning("nodes", "node-unreachable", away, names => $"{names} cannot be reached", "Restart them, or check the network between the nodes.");
+        const string remedy = "Start a node with the executor role (akka.cluster.roles).";
+        return nodes.Exists(IsExecutor) ? null : new("nodes", "no-executor", Severity.Critical, "no node has the executor role, so jobs cannot run", remedy);
+    }
+
+    // A failed node disappears from the members once it is downed, so only the membership table shows that it is missing.
+    private static Finding? Downed(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
+    {
+        var changes = (list?.Changes ?? []).SelectMany(change => change.Nodes, (change, node) => (node.Name, Change: change));
+        List<string> missing =
+        [
+            .. from ofNode in changes.GroupBy(one => one.Name, one => one.Change)
+               let last = ofNode.Last()
+               where last is { Kind: ListChangeKind.TakenOut, Why: ListChange.Crashed or ListChange.LostContact }
+               where now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
+               select ofNode.Key,
+        ];
+        return missing.Count == 0 ? null : new Finding(
+            "nodes", "node-downed", Severity.Warning, $"downed after a failure and still missing: {NameList.Some(missing)}",
+            $"Run 'dcron cluster status' for the cause, then restart dcrond there. Otherwise, this warning expires after {DownedWarningHours} hours.")
+            .OfNodes(missing);
+    }
+
+    private static Finding Clocks(List<NodeView> nodes)
+    {
+        if (nodes.FindAll(node => node.ClockOffset?.Duration() > NodeView.WorstClock) is { Count: > 0 } wrong)
+        {
+            var each = string.Join("; ", wrong.Select(node => $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms"));
+            return Warning("clocks", "clock-skew", wrong, _ => each, "Synchronize the clocks with NTP. Each node starts jobs by its own clock.");
+        }
+
+        // Only executors report their time, and only once they have found the scheduler's node. A single node has no clock to differ from.
+        const string remedy = "A new node is measured within seconds. If this persists, check that the node is reachable.";
+        return nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null) is { Count: > 0 } unknown
+            ? Warning("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
+            : Finding.Ok("clocks", "all executor clocks agree within half a second");
+    }
+
+    private static Finding Versions(List<NodeView> nodes)
+    {
+        var versions = nodes.Where(node => node.Version is not null).GroupBy(node => node.Version!).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
+        if (versions.Count <= 1) return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
+        var each = string.Join("; ", versions.Select(same => $"{same.Key} on {NameList.Some(NamesOf(same))}"));
+        return new("versions", "versions-differ", Severity.Warning, each, "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.");
+    }
+
+    // Every key counts, including those of a later release.
+    private static IEnumerable<Finding> Reported(List<NodeView> nodes) =>
+        nodes.SelectMany(node => node.Problems.Keys).Distinct().SelectMany(check => Reported(check, nodes.FindAll(node => node.Problems.ContainsKey(check))));
+
+    private static IEnumerable<Finding> Reported(string check, List<NodeView> affected)
+    {
+        // Each machine has its own files, so one example is not enough.
+        if (check == "crontabs")
+        {
+            return from same in NodeProblems.ByProblem(affected.Select(node => (node.Name, (string?)node.Problems[check])))
+                   select new Finding(check, "crontabs-problem", Severity.Warning, $"on {NameList.Some([.. same])}: {same.Key}", "").OfNodes([.. same]);
+        }
+
+        var summary = check switch
+        {
+            "reload" => "the reloaded configuration is not in effect",
+            "shim" => "the shim that runs the commands has a problem",
+            _ => "there is a problem",
+        };
+        var example = affected.Find(node => node.Problems[check].Length > 0);
+        var remedy = example is null ? "Check their logs." : $"On {example.Name}: {example.Problems[check]}";
+        return [Warning(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
+    }
+
+    private static IEnumerable<Finding> Advice(List<NodeView> nodes)
+    {
+        if (nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open)
+        {
+            yield return Warning(
+                "environment", "environment-inherited", open, names => $"jobs on {names} inherit the node's environment, including any passwords in it",
+                "List the variables that they need in dcron.executor.inherit-environment.") with { Severity = Severity.Advice };
+        }
+
+        if (nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed)
+        {
+            yield return Warning(
+                "adoption", "adoption-off", exposed, names => $"running commands on {names} lose their results when the node crashes or restarts",
+                "Set dcron.executor.orphans = adopt there, and restart the node.") with { Severity = Severity.Advice };
+        }
+    }
+
+    private static Finding Warning(string check, string code, List<NodeView> nodes, Func<string, string> cause, string remedy) =>
+        new Finding(check, code, Severity.Warning, cause(NameList.Some(NamesOf(nodes))), remedy).OfNodes(NamesOf(nodes));
+
+    private static bool IsExecutor(NodeView node) => node.Roles.Contains(NodeRoles.Executor);
+
+    private static List<string> NamesOf(IEnumerable<NodeView> nodes) => [.. nodes.Select(node => node.Name)];
+}

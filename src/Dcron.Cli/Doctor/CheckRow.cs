@@ -1,0 +1,45 @@
+using System.Text.Json;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Findings;
+
+namespace Dcron.Cli.Doctor;
+
+/// <summary>A finding of the server as the commands print it.</summary>
+internal sealed record CheckRow(FindingResponse Source)
+{
+    public const string Good = "ok", Fail = "fail";
+
+    public string Check => Source.Check;
+
+    /// <summary><c>ok</c>, <c>warning</c> or <c>fail</c>.</summary>
+    public string Status => Source.Severity switch { "ok" => Good, "critical" => Fail, _ => "warning" };
+
+    public bool IsProblem => Source.Severity is not ("ok" or "advice");
+
+    public string What => Finding.JobOf(Source.Subject) is { } job ? $"{job}: {Source.Cause}" : Source.Cause;
+
+    /// <summary>The cause and the remedy as one text. The cause of an alert may end with the remedy already.</summary>
+    public string Text => What.EndsWith(Source.Remedy, StringComparison.Ordinal) ? What : $"{What.TrimEnd('.')}. {Source.Remedy}";
+
+    /// <summary>For what only this program can see.</summary>
+    public static CheckRow Of(string check, string code, string severity, string cause, string remedy = "") =>
+        new(new FindingResponse(check, code, severity, Finding.Cluster, cause, remedy, null));
+
+    public static void Write(Utf8JsonWriter json, IEnumerable<CheckRow> rows)
+    {
+        json.WriteStartArray();
+        foreach (var row in rows)
+        {
+            json.WriteStartObject();
+            json.WriteString("check", row.Check);
+            json.WriteString("status", row.Status);
+            json.WriteString("finding", row.What);
+            json.WriteString("remedy", row.Source.Remedy);
+            json.WriteString("code", row.Source.Code);
+            json.WriteString("subject", row.Source.Subject);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+}

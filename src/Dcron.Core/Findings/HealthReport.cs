@@ -1,0 +1,24 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Findings;
+
+/// <summary>The list of findings at one moment, in the order of the checks.</summary>
+public sealed record HealthReport(ImmutableArray<Finding> Findings)
+{
+    /// <summary>A failure of one of these checks explains the failures of those after it.</summary>
+    private static readonly string[] RootCauses = ["store", "cluster", "scheduler", "journal", "nodes", "restore", "work"];
+
+    /// <summary>The most severe first, and causes before their effects.</summary>
+    public ImmutableArray<Finding> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(Rank)];
+
+    public Severity Severity => Problems.IsEmpty ? Severity.Ok : Problems[0].Severity;
+
+    public string Verdict => Severity switch { Severity.Critical => "unhealthy", Severity.Warning => "degraded", _ => "healthy" };
+
+    /// <summary>What a view of some jobs must show besides their own findings. A view of one label leaves out the warnings of the cluster.</summary>
+    public ImmutableArray<Finding> BesidesJobs(bool isOfLabel) =>
+        Problems.RemoveAll(one => one.Job is not null || one.Code is JobFindings.MoreCode or "alerts-firing" or "all-paused"
+            || (isOfLabel && one.Severity < Severity.Critical));
+
+    private static int Rank(Finding finding) => Array.IndexOf(RootCauses, finding.Check) is >= 0 and var rank ? rank : RootCauses.Length;
+}

@@ -1,0 +1,125 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
+
+namespace Dcron.Core.Health;
+
+/// <summary>What the scheduler knows besides a job's state. It names causes and excuses waits; it never vouches for a start.</summary>
+public interface IOutcomeContext
+{
+    DateTimeOffset Now { get; }
+
+    /// <summary>Nothing later is armed.</summary>
+    DateTimeOffset Horizon { get; }
+
+    /// <summary>The first due time after the job's cursor, which the caller may cache.</summary>
+    DateTimeOffset? FirstUnsettled(JobState job);
+
+    /// <summary>Null: no start was reported.</summary>
+    DateTimeOffset? StartOf(AttemptId attempt);
+
+    /// <summary>False for a node that is gone or drained. That is a finding about the node, or none.</summary>
+    bool IsWorking(string node);
+
+    /// <summary>Whether the node recently started an attempt that had been waiting for a slot.</summary>
+    bool IsQueueMoving(string node);
+
+    /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
+    TimeSpan NodeGrace(JobState job);
+
+    /// <summary>Why none of its nodes can read the job's crontab line; null: one can.</summary>
+    string? WhyInactive(JobState job);
+
+    /// <summary>The time before which the node runs no plain line, because its clock was set back; null: it was not.</summary>
+    DateTimeOffset? SuspendedUntil(string node);
+
+    /// <summary>Empty: not known.</summary>
+    string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
+}
+
+/// <summary>
+/// Compares a job's schedule with what really started and ended. The same rule serves cluster jobs, plain lines and once lines, and needs
+/// no cooperation from the planner or executor that should have started them.
+/// </summary>
+public static class OutcomeCheck
+{
+    // A job with a cooldown is meant to be due more often than it runs.
+    private const int CooldownFactor = 3;
+
+    /// <param name="late">A due time or start may be unreported for this long.</param>
+    /// <returns>Null: every due time is accounted for, or the job is not meant to run.</returns>
+    public static JobProblem? Find(JobState job, IOutcomeContext context, TimeSpan late)
+    {
+        if (job is not { Pause: null, Deleted: false } || (job.Definition.IsLocal && !context.IsWorking(NodeOf(job)))) return null;
+        if (job.Definition.Crontab is not null && context.WhyInactive(job) is { } why) return new(MissReason.LineInactive, why);
+        var cutoff = context.Now - late;
+        return ClockSetBack(job, context) ?? StuckRun(job, context, cutoff) ?? MissingRecord(job, context, cutoff);
+    }
+
+    private static JobProblem? ClockSetBack(JobState job, IOutcomeContext context)
+    {
+        var until = job.Definition.IsLocal ? context.SuspendedUntil(NodeOf(job)) : ClockResets.IsAhead(job.Cursor, context.Horizon) ? job.Cursor : null;
+        if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsTaken(due)) return null;
+        return new(MissReason.ClockSetBack, $"the clock was set back, so the job does not run before {Instants.Text(until.Value)}");
+    }
+
+    private static JobProblem? StuckRun(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
+    {
+        JobProblem? waiting = null;
+        foreach (var open in job.Open)
+        {
+            foreach (var attempt in open.Attempts)
+            {
+                if (attempt.IsOver || attempt.StartAt > cutoff) continue;
+                if (context.StartOf(attempt.Id) is not { } started) waiting ??= NotStarted(job, open, attempt, context, cutoff);
+                else if (started <= cutoff && IsHung(job, started, context.Now)) return Hung(started);
+            }
+        }
+
+        return waiting;
+    }
+
+    private static JobProblem Hung(DateTimeOffset started) =>
+        new(MissReason.Hung, $"the run that started at {Instants.Text(started)} has not finished, and holds back later runs") { Since = started };
+
+    private static bool IsHung(JobState job, DateTimeOffset started, DateTimeOffset now)
+    {
+        var holdsBack = job.Definition.Cooldown > TimeSpan.Zero
+            ? now - started > CooldownFactor * job.Counters.Durations.Longest
+            : job.Definition.Overlap != OverlapPolicy.Allow;
+        return holdsBack && DueTimes.AreOutlasted(job.Definition, started, now);
+    }
+
+    private static JobProblem? NotStarted(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context, DateTimeOffset cutoff)
+    {
+        var placed = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
+        var ready = PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, placed) ?? placed;
+        if (ready > cutoff || WaitsForEarlierRun(job, open, attempt, context)) return null;
+
+        // A limit, a job's own wait for a node and a busy executor delay a run on purpose, as an overlap does.
+        var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsQueueMoving(attempt.Id.Node);
+        if (isQueued && !DueTimes.AreOutlasted(job.Definition, ready, context.Now)) return null;
+        var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known ? known : $"node {attempt.Id.Node} has not reported a start";
+        return new(MissReason.NotStarted, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
+    }
+
+    // That run is checked itself.
+    private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
+        OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null
+        || (job.Definition.Overlap != OverlapPolicy.Allow && !open.Forced
+            && job.Open.Any(other => other.Id != open.Id && other.Attempts.Any(one => context.StartOf(one.Id) is not null)));
+
+    private static JobProblem? MissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
+    {
+        if (job.Cursor >= cutoff || context.FirstUnsettled(job) is not { } due || due > cutoff) return null;
+        var time = Instants.Text(due);
+        if (job.Definition.IsLocal) return new(MissReason.Unreported, $"node {NodeOf(job)} has not reported the runs due since {time}") { Since = due };
+        if (job.Definition.StartOf(due) + context.NodeGrace(job) > cutoff) return null;
+        var revoked = job.Open.SelectMany(open => open.Attempts).FirstOrDefault(attempt => attempt.Phase == AttemptPhase.Revoking);
+        return revoked is null
+            ? new(MissReason.NoRecord, $"the run due at {time} was neither started nor skipped") { Since = due }
+            : new(MissReason.NotStarted, $"the run due at {time} has not started: node {revoked.Id.Node} has not confirmed a change") { Since = due };
+    }
+
+    private static string NodeOf(JobState job) => job.Definition.Crontab!.Nodes[0];
+}

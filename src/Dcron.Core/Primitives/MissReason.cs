@@ -1,0 +1,77 @@
+using System.Text.Json;
+
+namespace Dcron.Core.Primitives;
+
+/// <summary>Why a due time does not run. A reason is a problem unless <see cref="MissReasons.IsIntended"/> lists it.</summary>
+public enum MissReason
+{
+    /// <summary>A text or code that this release does not classify.</summary>
+    Unclassified = 0,
+    Paused,
+    Calendar,
+    Drained,
+    Cooldown,
+
+    /// <summary>A single overlap. A run that holds back several due times is <see cref="Hung"/>.</summary>
+    Overlap,
+
+    /// <summary>An upstream job ran, but this job is not part of that run, or is outside its active period.</summary>
+    NotRequired,
+
+    /// <summary>An imported job runs the crontab line instead.</summary>
+    Duplicate,
+    NoNode,
+    Misfire,
+
+    /// <summary>An upstream job did not meet the dependency condition.</summary>
+    Upstream,
+    UpstreamMissing,
+    Quarantined,
+
+    /// <summary>The crontab line has an error, or its file is refused or unreadable.</summary>
+    LineInactive,
+
+    /// <summary>The node of a plain crontab line does not report it.</summary>
+    Unreported,
+
+    /// <summary>A due time has neither an execution nor a skip.</summary>
+    NoRecord,
+
+    /// <summary>An execution exists, but nothing reported its start.</summary>
+    NotStarted,
+    Hung,
+
+    /// <summary>The job was scheduled far beyond the present time, which a due time must not repeat.</summary>
+    ClockSetBack,
+}
+
+public static class MissReasons
+{
+    private static readonly Dictionary<string, MissReason> ByCode = Enum.GetValues<MissReason>().ToDictionary(Code);
+
+    public static bool IsIntended(this MissReason reason) => reason is MissReason.Paused or MissReason.Calendar or MissReason.Drained
+        or MissReason.Cooldown or MissReason.Overlap or MissReason.NotRequired or MissReason.Duplicate;
+
+    /// <summary>Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones stay.</summary>
+    public static string Code(this MissReason reason) => JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
+
+    public static MissReason FromCode(string code) => ByCode.GetValueOrDefault(code);
+
+    /// <summary>The next step for an operator.</summary>
+    public static string Remedy(this MissReason reason, string job) => reason switch
+    {
+        MissReason.Drained => "It runs again after 'dcron node undrain'.",
+        MissReason.NoNode => "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
+        MissReason.Misfire => $"If the run is still needed, start it with 'dcron job run {job}'.",
+        MissReason.Upstream => "Repair and rerun the upstream job.",
+        MissReason.UpstreamMissing => "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
+        MissReason.Quarantined => "Check the log of the active scheduler for the error, then edit or delete the job.",
+        MissReason.LineInactive => "Correct the crontab, or remove the line.",
+        MissReason.Unreported => "Check that dcrond runs there and can reach the cluster. Read its log, then restart it.",
+        MissReason.NoRecord => "Check the logs of the job's node and of the active scheduler. If it continues, restart them.",
+        MissReason.NotStarted => "Run 'dcron doctor' for the state of its node and the limits. If it reports no other cause, restart the node.",
+        MissReason.Hung => $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
+        MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
+        _ => $"Run 'dcron job why {job}' for its latest due times.",
+    };
+}

@@ -1,0 +1,16 @@
+namespace Dcron.Core.Primitives;
+
+/// <summary>Lines that Dcron adds to a run's output. They are not the command's, and so never the cause of its failure.</summary>
+public static class OutputNotes
+{
+    public const string NotMailed = "[the output was not mailed: ";
+    public const string MailPending = "[the output may not have been mailed: ";
+    public const string NotCopied = "[not copied to ";
+    public const string NotMasked = "[the secret '";
+    public const string Removed = "[output removed: the history reached ";
+    public const string Cut = "[... ";
+
+    private static readonly string[] Prefixes = [NotMailed, MailPending, NotCopied, NotMasked, Removed, Cut];
+
+    public static bool IsNote(string line) => Array.Exists(Prefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal));
+}

@@ -1,0 +1,45 @@
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// A job's cursor never goes back, so after a clock that was far ahead the job waits until real time catches up. A reset ends that wait.
+/// Only an operator may order it, because the due times that ran under the wrong clock will run again.
+/// </summary>
+public static class ClockResets
+{
+    /// <summary>A smaller lead passes sooner than anybody could act on it.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > Tolerance;
+
+    public static Decision Reset(Decision decision)
+    {
+        var job = decision.Job;
+        if (!IsAhead(job.Cursor, decision.Context.Horizon)) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        Rewind(decision, decision.Now);
+        Planning.Plan(decision);
+        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+    }
+
+    /// <summary>It stores the whole state as a restore does, so that no new storage format is needed.</summary>
+    public static void Rewind(Decision decision, DateTimeOffset now)
+    {
+        if (decision.State is not { Deleted: false } job) return;
+        var second = JobState.WholeSecond(now);
+        var rewound = job with
+        {
+            Cursor = Instants.Earlier(job.Cursor, second),
+            StartedThrough = Instants.Earlier(job.StartedThrough, second),
+            CreatedAt = Instants.Earlier(job.CreatedAt, now),
+            UpdatedAt = Instants.Earlier(job.UpdatedAt, now),
+            EndedAhead = [],
+            Open = [.. job.Open.Select(open => open.IsScheduled && open.Due > second ? open with { Withdrawn = true } : open)],
+            Last = job.Last.RemoveAll(end => IsAhead(end.At, now)),
+            LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
+            Rate = JobRate.None,
+        };
+        decision.Emit(new JobEvent.Put(job.Name, decision.Now, job.Definition, job.Revision) { Saved = rewound });
+        JobDecisions.Revoke(decision, open => open.Withdrawn, "the clock was reset");
+    }
+}
