@@ -152,6 +152,10 @@ public sealed class CalendarsApiSpec : ApiSpec
         Assert.Null(items[1].GetProperty("excluded").GetString());
         Assert.InRange(items[1].GetProperty("startAt").GetDateTimeOffset(), DateTimeOffset.Parse("2026-11-26T00:00:00Z"), DateTimeOffset.Parse("2026-11-26T00:04:59Z"));
         (await Host.GetAsync("/api/jobs/b/next")).AssertProblem(404, "job-not-found");
+
+        Client.Keep(view with { CooldownUntil = DateTimeOffset.Parse("2026-11-25T12:00:00Z") });
+        items = (await Host.GetAsync("/api/jobs/a/next?count=2")).Json.GetProperty("items");
+        Assert.Equal(["cooldown until 2026-11-25T12:00:00Z", null], items.EnumerateArray().Select(item => item.GetProperty("excluded").GetString()));
     }
 
     private Task<Answer> PutAsync(string name, string json) => Host.SendAsync(HttpMethod.Put, "/api/calendars/" + name, json);

@@ -109,15 +109,47 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     public async Task Doctor_status_and_the_badge_show_a_node_that_is_up_but_does_not_report()
     {
         var job = KeepWatched();
-        Assert.DoesNotContain("no reports", (await DcronAsync("doctor")).Out);
-        Assert.DoesNotContain("unreported", (await DcronAsync("status")).Out);
+        Assert.DoesNotContain("not reported", (await DcronAsync("doctor")).Out);
+        Assert.DoesNotContain("not reported", (await DcronAsync("status")).Out);
 
         Client.Keep(job with { Cursor = job.Cursor.AddDays(-1), UpdatedAt = job.Cursor.AddDays(-1) });
 
-        Assert.Matches("reports +warning +no reports from a, .*: php", (await DcronAsync("doctor")).Out);
-        Assert.Contains("jobs: 1 blocked or unreported", (await DcronAsync("status")).Out);
+        Assert.Matches("reports +warning +php.*: not reported yet by node a", (await DcronAsync("doctor")).Out);
+        Assert.Contains("reports: php", (await DcronAsync("status")).Out);
         Assert.Contains("crontab: not reported yet by node a", (await DcronAsync("job show php")).Out);
         Assert.Contains("1 of 1 unreported", (await GetAsync("/api/badge")).Text);
+    }
+
+    [Fact]
+    public async Task Every_view_renders_the_problem_of_a_job_and_clears_with_it()
+    {
+        const string Cause = "/etc/cron.d/php: insecure mode";
+        var job = KeepWatched();
+        (Client.Nodes, Client.Stalls) = ([Client.Nodes[0]], []);
+        foreach (var problem in new[] { new JobProblem(MissReason.LineInactive, Cause), null })
+        {
+            Client.Keep(job with { Problem = problem });
+            var (doctor, status) = (await DcronAsync("doctor"), await DcronAsync("status"));
+            string[] views = [doctor.Out, status.Out, (await DcronAsync("job list --blocked")).Out, (await DcronAsync("job why php")).Out];
+
+            Assert.All(views, view => Assert.Equal(problem is not null, view.Contains(Cause, StringComparison.Ordinal)));
+            Assert.Equal(problem is null ? (0, 0) : (1, 1), (doctor.ExitCode, status.ExitCode));
+            Assert.Equal(problem is null, doctor.Out.Contains("Due work is starting", StringComparison.Ordinal));
+            Assert.Contains(problem is null ? "Due work is starting" : "Jobs are not running: line-inactive", (await GetAsync("/health/ready")).Text);
+            Assert.Equal(problem is not null, (await GetAsync("/api/badge")).Text.Contains("1 of 1 failing", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task Reset_clock_is_sent_only_to_the_jobs_that_a_wrong_clock_has_stopped()
+    {
+        KeepNative("fine");
+        Client.Keep(KeepWatched() with { Problem = new JobProblem(MissReason.ClockSetBack, "the clock was set back") });
+        Client.Reply = new JobReply.Accepted(JobChange.Updated, 1, []);
+
+        Assert.Contains("run 'dcron cluster reset-clock'", (await DcronAsync("doctor")).Out);
+        Assert.Equal("reset php\n", (await DcronAsync("cluster reset-clock")).Out);
+        Assert.IsType<JobCommand.ResetClock>(Assert.Single(Client.Commands));
     }
 
     [Fact]

@@ -79,7 +79,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ? null
             : job.Counters.Durations;
 
-    private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+    public static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
         IsPaused = job.Pause is not null,
         AutomaticPause = job.Pause is { IsAutomatic: true } ? job.Pause : null,

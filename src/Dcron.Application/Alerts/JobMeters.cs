@@ -25,7 +25,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     {
         var warner = createWarner();
         meter.CreateObservableGauge("dcron.job.healthy", () => Read(warner).Health, unit: null,
-            "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it.");
+            "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it or drained its node.");
         meter.CreateObservableGauge("dcron.job.last_success.timestamp", () => Read(warner).LastSuccess, "s",
             "Unix time at which an attempt last succeeded, by job_name.");
         meter.CreateObservableGauge("dcron.job.last_duration", () => Read(warner).LastDuration, "s",

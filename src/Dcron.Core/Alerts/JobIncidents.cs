@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 
@@ -86,9 +87,9 @@ public sealed class JobIncidents
         var ends = job.Setbacks.Where(s => !job.Last.Contains(s.End) && !IsCaughtUp(s)).Select(s => (s.End, Setback: (Setback?)s))
             .Concat(job.Last.Reverse().Select(end => (End: end, Setback: Setback.Of(end))))
             .OrderBy(x => x.End.At).ToList();
-        // A node uploads the results of a whole outage. Only the last one is news, even if it is older than the mirror. So is a gap in them.
+        // A node uploads the results of a whole outage. Only the last one is news, even if it is older than the mirror. So are missed due times.
         var latest = ends.LastOrDefault(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded);
-        var relevant = ends.Where(x => job.Definition.IsLocal ? x == latest || x.Setback?.Reason == MissReason.NoRecord : x.End.At >= job.CreatedAt);
+        var relevant = ends.Where(x => job.Definition.IsLocal ? x == latest || x.Setback is { IsExecution: false } : x.End.At >= job.CreatedAt);
         foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
         {
             var before = watch;
@@ -125,7 +126,8 @@ public sealed class JobIncidents
 
     // After an outage the misfire policy skips the older due times, and a later one runs for them.
     private bool IsCaughtUp(Setback skip) =>
-        skip is { Reason: MissReason.Misfire, IsExecution: false } && job.Definition.NextDue(skip.End.Execution.Due) <= skip.End.At;
+        skip is { Reason: MissReason.Misfire, IsExecution: false } && job.Definition.Misfire.Policy != CatchUp.Skip
+        && job.Definition.NextDue(skip.End.Execution.Due) <= skip.End.At;
 
     private bool IsMendedBy(Alert open, LastOutcome success) => open.Kind switch
     {
@@ -143,8 +145,10 @@ public sealed class JobIncidents
     {
         var failures = job.Last.Where(end => end.At >= open.At && end.At <= success.At && Setback.Of(end) is not null).Select(end => end.Execution)
             .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : []).ToList();
-        var isRepair = failures.Exists(failed => failed.Due == success.Execution.Due);
-        return failures.Exists(failed => failed.Due > success.Execution.Due && (!isRepair || string.IsNullOrEmpty(failed.Suffix)));
+        var due = success.Execution.Due;
+        var isRepair = !string.IsNullOrEmpty(success.Execution.Suffix)
+            && (failures.Exists(failed => failed.Due == due) || job.Definition.NextDue(due.AddSeconds(-1)) == due);
+        return failures.Exists(failed => failed.Due > due && (!isRepair || string.IsNullOrEmpty(failed.Suffix)));
     }
 
     /// <param name="since">What was over by then was expected of nobody.</param>

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 
@@ -21,8 +22,8 @@ public interface IOutcomeContext
     /// <summary>False for a node that is gone or drained. That is a finding about the node, or none.</summary>
     bool IsWorking(string node);
 
-    /// <summary>Whether the node recently started an attempt that had been waiting for a slot.</summary>
-    bool IsQueueMoving(string node);
+    /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.</summary>
+    bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready);
 
     /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
     TimeSpan NodeGrace(JobState job);
@@ -93,15 +94,24 @@ public static class OutcomeCheck
     private static JobProblem? NotStarted(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context, DateTimeOffset cutoff)
     {
         var placed = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
-        var ready = PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, placed) ?? placed;
-        if (ready > cutoff || WaitsForEarlierRun(job, open, attempt, context)) return null;
+        // A run that a later one has overtaken cannot be waiting for its turn.
+        var isOvertaken = attempt.Phase != AttemptPhase.Unplaced && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
+        var before = job.Last.RemoveAll(end => end.Execution.Due > open.Due && string.IsNullOrEmpty(end.Execution.Suffix));
+        var ready = isOvertaken ? placed : PendingPlacement.TurnAt(job.Definition, before, asked: null, placed) ?? placed;
+        if (ready > cutoff || (!isOvertaken && WaitsForEarlierRun(job, open, attempt, context))) return null;
 
         // A limit, a job's own wait for a node and a busy executor delay a run on purpose, as an overlap does.
-        var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsQueueMoving(attempt.Id.Node);
+        var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsInQueue(attempt.Id.Node, SlotPools.Of(job.Definition.Work), ready);
         if (isQueued && !DueTimes.AreOutlasted(job.Definition, ready, context.Now)) return null;
         var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known ? known : $"node {attempt.Id.Node} has not reported a start";
         return new(MissReason.NotStarted, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
     }
+
+    // StartedThrough covers only due times of the job's own schedule. An executor gets its orders in the sequence of their planning.
+    private static bool IsLaterRunRunning(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
+        job.Open.Where(other => other.Due > open.Due && !other.Forced).SelectMany(other => other.Attempts).Any(one =>
+            one.On == attempt.On && one.Id.Number == 1 && one.StartAt > attempt.StartAt && one.PlannedAt > attempt.PlannedAt
+            && context.StartOf(one.Id) is not null);
 
     // That run is checked itself.
     private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>

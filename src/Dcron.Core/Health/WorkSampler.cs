@@ -27,10 +27,10 @@ public sealed record SampleContext(
 /// </summary>
 public sealed class WorkSampler(StallTimes times)
 {
-    private readonly Dictionary<(string Node, SlotPool Pool), DateTimeOffset> queueMoved = [];
+    private readonly Dictionary<(string Node, SlotPool Pool), (DateTimeOffset At, DateTimeOffset LatestReady)> queueMoved = [];
     private readonly Dictionary<string, DateTimeOffset> lastProcess = [];
     private readonly Dictionary<(Incarnation On, JobId Job), WorkItem> failedStarts = [];
-    private Dictionary<AttemptId, SlotPool> queued = [];
+    private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queued = [];
 
     /// <summary>A sample needs only the jobs that have an attempt which was to start by this instant, or is being revoked.</summary>
     /// <remarks>Less than <see cref="StallTimes.Late"/> ago, so that an attempt is known as queued before it becomes a symptom.</remarks>
@@ -40,8 +40,12 @@ public sealed class WorkSampler(StallTimes times)
     public void Note(Incarnation on, Report report, DateTimeOffset now)
     {
         var id = report.Attempt;
-        if (queued.Count > 0 && report is Report.Started or Report.Finished { Result.StartedAt: not null } && queued.Remove(id, out var pool))
-            queueMoved[(id.Node, pool)] = now;
+        if (queued.Count > 0 && report is Report.Started or Report.Finished { Result.StartedAt: not null } && queued.Remove(id, out var left))
+        {
+            var queue = (id.Node, left.Pool);
+            queueMoved[queue] = (now, Instants.Later(left.Ready, queueMoved.GetValueOrDefault(queue).LatestReady));
+        }
+
         if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result }) return;
 
         var job = id.Execution.Job;
@@ -50,7 +54,9 @@ public sealed class WorkSampler(StallTimes times)
         if (result.Usage is not null) NoteProcess(id.Node, startedAt);
     }
 
-    public bool IsQueueMoving(string node) => Enum.GetValues<SlotPool>().Any(pool => queueMoved.ContainsKey((node, pool)));
+    /// <inheritdoc cref="IOutcomeContext.IsInQueue"/>
+    public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) =>
+        queueMoved.TryGetValue((node, pool), out var moved) && moved.LatestReady <= ready + times.Late;
 
     public WorkSample Sample(IEnumerable<JobState> jobs, SampleContext context)
     {
@@ -89,9 +95,9 @@ public sealed class WorkSampler(StallTimes times)
         }
 
         if (ReadyAt(job, open, attempt, context) is not { } ready) return null;
-        ready = Instants.Later(ready, context.Since);
-        if (ready <= cutoff) queued[attempt.Id] = SlotPools.Of(job.Definition.Work);
-        return ready <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, ready) : null;
+        var since = Instants.Later(ready, context.Since);
+        if (since <= cutoff) queued[attempt.Id] = (SlotPools.Of(job.Definition.Work), ready);
+        return since <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, since) : null;
     }
 
     // An execution of an earlier revision may have been started with another timeout.
@@ -123,8 +129,8 @@ public sealed class WorkSampler(StallTimes times)
     // A failed start stops counting when its node is restarted or drained, or its job is paused or deleted.
     private void Prune(SampleContext context, ImmutableHashSet<string> accepting)
     {
-        foreach (var (queue, at) in queueMoved)
-            if ((context.Now - at).Duration() > times.Late) queueMoved.Remove(queue);
+        foreach (var (queue, moved) in queueMoved)
+            if ((context.Now - moved.At).Duration() > times.Late) queueMoved.Remove(queue);
         foreach (var node in lastProcess.Keys)
             if (!accepting.Contains(node)) lastProcess.Remove(node);
         foreach (var key in failedStarts.Keys)

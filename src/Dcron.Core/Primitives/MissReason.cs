@@ -23,6 +23,9 @@ public enum MissReason
     NoNode,
     Misfire,
 
+    /// <summary>As many executions of the job wait as may.</summary>
+    QueueFull,
+
     /// <summary>An upstream job did not meet the dependency condition.</summary>
     Upstream,
     UpstreamMissing,
@@ -63,6 +66,7 @@ public static class MissReasons
         MissReason.Drained => "It runs again after 'dcron node undrain'.",
         MissReason.NoNode => "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
         MissReason.Misfire => $"If the run is still needed, start it with 'dcron job run {job}'.",
+        MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
         MissReason.Upstream => "Repair and rerun the upstream job.",
         MissReason.UpstreamMissing => "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
         MissReason.Quarantined => "Check the log of the active scheduler for the error, then edit or delete the job.",

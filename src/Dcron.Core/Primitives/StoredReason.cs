@@ -42,6 +42,7 @@ public static class StoredReason
     public static MissReason Classify(string reason)
     {
         if (IsUnrecorded(reason)) return MissReason.NoRecord;
+        if (reason.Contains(", and no more may", StringComparison.Ordinal)) return MissReason.QueueFull;
         if (IsOutsideRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal)) return MissReason.NotRequired;
         foreach (var (prefix, found) in Classes)
             if (Starts(reason, prefix)) return found;

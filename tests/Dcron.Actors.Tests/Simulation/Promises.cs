@@ -20,6 +20,8 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
     private readonly HashSet<JobId> paused = [];
     private readonly HashSet<JobCommand> pausesAsked = new(ReferenceEqualityComparer.Instance);
 
+    public bool FoundDroppedStart { get; set; }
+
     public static void Require(bool kept, [InterpolatedStringHandlerArgument(nameof(kept))] ref Complaint otherwise)
     {
         if (!kept) throw new BrokenPromise(otherwise.ToStringAndClear());

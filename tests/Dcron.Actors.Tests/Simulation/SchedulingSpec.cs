@@ -39,7 +39,12 @@ public sealed class SchedulingSpec
 
     /// <summary>The same thousand scenarios each time, so that a failure is one of the change at hand.</summary>
     [Fact]
-    public void Keeps_its_promises_in_a_thousand_scenarios() => RunMany(Scenarios, 1000, scenario => Run(scenario, followers: false));
+    public void Keeps_its_promises_in_a_thousand_scenarios()
+    {
+        var found = new ConcurrentBag<bool>();
+        RunMany(Scenarios, 1000, scenario => found.Add(Run(scenario, followers: false).FoundDroppedStart));
+        Assert.True(found.Count(one => one) >= TestDepth.Share(600), $"Too few cases: {found.Count(one => one)} dropped starts were found.");
+    }
 
     /// <summary>The same with jobs that run after others.</summary>
     [Fact]
@@ -145,6 +150,7 @@ public sealed class SchedulingSpec
 
         world.Settle();
         world.CheckSettled();
+        world.Promises.FoundDroppedStart = world.CheckHealth(scenario[^1].Which % 5);
         return world.Promises;
     }
 

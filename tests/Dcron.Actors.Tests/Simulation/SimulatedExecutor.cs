@@ -168,6 +168,7 @@ internal sealed partial class SimulatedExecutor
     {
         switch (order)
         {
+            case Order.Arm x when world.Drops(x.Attempt): break;
             case Order.Arm x: ledger.Arm(x.Attempt); break;
             case Order.Disarm x: reports.Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason, now); break;

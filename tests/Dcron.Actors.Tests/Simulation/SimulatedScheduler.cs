@@ -52,6 +52,9 @@ internal sealed class SimulatedScheduler
 
     public Partition Partition { get; }
 
+    /// <summary>A fault: the timer of the jobs never fires.</summary>
+    public bool Forgets { get; set; }
+
     public void Tell(object message) => inbox.Add(message);
 
     /// <summary>Takes all that waits and decides; what it decided is not durable yet. False: the round before is still on its way.</summary>
@@ -64,7 +67,7 @@ internal sealed class SimulatedScheduler
         inbox.Clear();
         inFlight.ReviewCrontabs();
         inFlight.TakeDoubts();
-        inFlight.TakeDue(Partition.Queue.TakeDue(now));
+        if (!Forgets) inFlight.TakeDue(Partition.Queue.TakeDue(now));
         if (repeatRevocationsAt is { } at && now >= at)
             repeatRevocationsAt = inFlight.RepeatRevocations() ? now + RepeatRevocationAfter : null;
         return true;

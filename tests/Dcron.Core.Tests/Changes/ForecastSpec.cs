@@ -29,6 +29,14 @@ public sealed class ForecastSpec
         Assert.Equal(expected, Told(With(Job("j", before), Job("other", before)), Proposal.Edit(Job("j", before), Job("j", after, more).Definition)));
 
     [Fact]
+    public void Does_not_count_the_due_times_in_a_cooldown()
+    {
+        var job = Job("j", "@hourly", "'overlap': 'skip', 'cooldown': '12h'") with { CooldownUntil = Now.AddHours(12) };
+
+        Assert.Equal("Dropped 12/1", Told(With(job), Proposal.Delete([job])));
+    }
+
+    [Fact]
     public void Tells_who_loses_the_only_node_and_what_moves()
     {
         var tied = Enumerable.Range(0, 6).Select(i => Job($"tied-{i}", "@daily", "'target': {'tags': {'host': 'a'}}"));

@@ -37,6 +37,14 @@ public sealed class OutputLinesSpec
         Assert.Equal("Killed", OutputLines.Cause(["ERROR: no cache", .. Enumerable.Repeat("loading", 60), "Killed"]));
 
     [Fact]
+    public void Never_takes_a_note_of_Dcron_for_the_cause()
+    {
+        const string note = $"{OutputNotes.NotMailed}sendmail failed with an error]";
+        Assert.Equal("no rates", OutputLines.Cause(["no rates", note]));
+        Assert.Null(OutputLines.Cause([note]));
+    }
+
+    [Fact]
     public void Accepts_lines_that_are_empty() => Assert.Equal("no rates", OutputLines.Cause(["no rates", "", " "]));
 
     [Theory]

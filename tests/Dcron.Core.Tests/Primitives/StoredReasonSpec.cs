@@ -131,6 +131,7 @@ public sealed class StoredReasonSpec
     [InlineData("the line is inactive on node a; 'dcron doctor' says why", MissReason.LineInactive, false)]
     [InlineData("declined: the crontab line has changed on node a, or cannot be read there", MissReason.LineInactive, false)]
     [InlineData("node a has no record of this due time; it may have run", MissReason.NoRecord, false)]
+    [InlineData("overlap: 100 executions of the job are open, and no more may wait", MissReason.QueueFull, false)]
     [InlineData("a reason of a later release", MissReason.Unclassified, false)]
     public void Only_a_skip_that_a_user_intended_raises_no_alert(string reason, MissReason expected, bool isIntended)
     {

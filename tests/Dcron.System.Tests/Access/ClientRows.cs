@@ -71,6 +71,7 @@ internal static class ClientRows
         Row(EditorsOfAll, c => c.SendAsync(new CalendarCommand.Delete(CalendarId.Of("none")), None)),
         Row(Administrators, c => c.DrainNodeAsync(new DrainNode("none", "", ""), None)),
         Row(Administrators, c => c.UndrainNodeAsync("none", None)),
+        Row(Administrators, (c, run) => c.SendAsync(new JobCommand.ResetClock(run.Job), None), IsFound),
         Row(Administrators, c => c.LeaveAsync("none", rejoin: false, "", None)),
         Row(Administrators, c => c.DownAsync([], "", None)),
     ];

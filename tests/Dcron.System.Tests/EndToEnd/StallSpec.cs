@@ -9,6 +9,7 @@ public sealed class StallSpec : IAsyncDisposable
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-stall-").FullName;
     private readonly WebhookReceiver hook = new();
+    private readonly WebhookReceiver heartbeats = new();
     private readonly List<TestNode> nodes = [];
 
     private TestNode Scheduler => nodes[0];
@@ -19,7 +20,8 @@ public sealed class StallSpec : IAsyncDisposable
     public async Task A_full_executor_shows_in_every_view_until_work_starts_again()
     {
         Start("s", "single.conf", "akka.cluster.roles=scheduler,api", "dcron.scheduler.stall-after=3s", "dcron.scheduler.no-node-grace=5m",
-            $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0");
+            $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0",
+            $"dcron.alerts.heartbeat.url={heartbeats.Address}", "dcron.alerts.heartbeat.every=1s");
         await Scheduler.UntilReadyAsync();
         Start("x", "executor.conf", "dcron.node.connection=link", "dcron.executor.max-running=1",
             $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Scheduler.Port}");
@@ -35,12 +37,16 @@ public sealed class StallSpec : IAsyncDisposable
         await UntilAsync("the metric is 1", async () => await MetricAsync() == "1");
         Assert.Contains("Stalled: x (slots-full)", await GetAsync("/health/ready"), StringComparison.Ordinal);
         Assert.Contains("jobs: stalled", await GetAsync("/api/badge"), StringComparison.Ordinal);
+        heartbeats.Taken.Clear();
         await AssertPagesAsync(browser);
+        await Task.Delay(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+        Assert.Empty(heartbeats.Taken);
 
         await File.WriteAllTextAsync(Gate, "", TestContext.Current.CancellationToken);
         await UntilAsync("doctor passes", async () => (await DoctorAsync()).ExitCode == 0);
         await UntilNotifiedAsync("Node x is no longer stalled");
         await UntilAsync("the metric is 0", async () => await MetricAsync() == "0");
+        await UntilAsync("the heartbeat resumes", () => Task.FromResult(!heartbeats.Taken.IsEmpty));
     }
 
     public async ValueTask DisposeAsync()
@@ -48,6 +54,7 @@ public sealed class StallSpec : IAsyncDisposable
         await File.WriteAllTextAsync(Gate, "");
         foreach (var node in nodes) await node.DisposeAsync();
         hook.Dispose();
+        heartbeats.Dispose();
         await Folders.DeleteAsync(folder);
     }
 

@@ -23,7 +23,7 @@ public sealed class JobWordsSpec
         var name = JobId.Of("a");
         var job = new JobView(
             new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [],
-            [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "", Noon)]);
+            [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "overlap: a@1 was still open", Noon)]);
 
         Assert.Equal(kind, JobWords.Status(job).Kind);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -69,7 +70,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public bool IsWorking(string node) => Targeting.Find(partition.Nodes.Eligible, node) is not null;
 
-    public bool IsQueueMoving(string node) => partition.Sampler.IsQueueMoving(node);
+    public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) => partition.Sampler.IsInQueue(node, pool, ready);
 
     public TimeSpan NodeGrace(JobState job) =>
         partition.Nodes.Eligible.Any(node => Targeting.Matches(job.Definition.Demand, node)) ? TimeSpan.Zero : partition.Settings.NoNodeGrace;

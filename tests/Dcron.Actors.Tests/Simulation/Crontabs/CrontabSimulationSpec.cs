@@ -42,6 +42,25 @@ public sealed class CrontabSimulationSpec
 
         Settle(world);
         Check(world);
+        CheckHealth(world, random);
+    }
+
+    // A settled cluster has no problem, even with a paused line. A start that is dropped in silence then has one, and an alert (P10).
+    private static void CheckHealth(CrontabWorld world, Random random)
+    {
+        var (machine, health) = (world.Machines[random.Next(3)], world.Health!);
+        var (victim, paused) = (machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name), Steady.IdOn(world.Machines[random.Next(3)].Name));
+        Assert.Empty(world.Scheduler.Partition.Outcomes.Jobs);
+        Assert.Empty(health.Stalls);
+        if (paused != victim) world.Tell(new JobCommand.Pause(paused, ""));
+        world.Machines.ForEach(each => each.DropsNextStart.Add(victim));
+
+        for (var i = 0; i < 12 && !health.Firing.Any(alert => alert.Subject == victim.Value && alert.IsOngoing); i++) world.Run(5);
+
+        Assert.Equal([victim], world.Scheduler.Partition.Outcomes.Jobs);
+        Assert.NotNull(health.FindingOf(victim, world.Now));
+        Assert.Contains(health.Firing, alert => alert.Subject == victim.Value);
+        Assert.All(world.Machines.Select(each => Steady.IdOn(each.Name)).Except([victim]), job => Assert.Null(health.FindingOf(job, world.Now)));
     }
 
     private static Line[] Crontab(Random random) =>
@@ -93,6 +112,7 @@ public sealed class CrontabSimulationSpec
 
         world.Run(30);
         foreach (var job in world.Scheduler.Partition.Jobs.Snapshot()) world.Tell(new JobCommand.Resume(job.Name));
+        world.Health = new HealthObserver(world.Now);
         world.Run(35);
     }
 

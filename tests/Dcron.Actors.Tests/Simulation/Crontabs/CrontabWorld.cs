@@ -40,6 +40,9 @@ internal sealed class CrontabWorld : IDisposable
 
     public IEnumerable<JobEvent> Events => journal.SelectMany(entry => entry.Events);
 
+    /// <summary>Null until a spec sets it, since it costs time.</summary>
+    public HealthObserver? Health { get; set; }
+
     public long NextNumber() => ++number;
 
     public void Dispose() => Machines.ForEach(machine => machine.Crontabs.Dispose());
@@ -70,6 +73,7 @@ internal sealed class CrontabWorld : IDisposable
             Scheduler.Decide(Now);
             Scheduler.Persist(Now);
             foreach (var machine in Machines) machine.Work();
+            if (Health?.IsDue(Now) == true) Observe(Health);
         }
     }
 
@@ -119,6 +123,14 @@ internal sealed class CrontabWorld : IDisposable
 
     public void CheckRecovery() =>
         Assert.Equal(SimulatedScheduler.Describe(Scheduler.Partition), SimulatedScheduler.Describe(NewScheduler(Scheduler.Term).Partition));
+
+    // The scheduler's own node is always there, so that an empty list does not mean that the nodes are unknown.
+    private void Observe(HealthObserver health)
+    {
+        var own = new NodeView("scheduler", "", [NodeRoles.Scheduler], Target.AnyOneNode.Tags, "up", null, null, null, null);
+        var up = Machines.Where(machine => machine is { IsUp: true, IsOnline: true }).ToDictionary(machine => machine.Name);
+        health.Look(Scheduler.Partition, Events, [own, .. up.Values.Select(machine => machine.View)], node => up.GetValueOrDefault(node)?.Attempts, Now);
+    }
 
     private SimulatedScheduler NewScheduler(long term) => new(term, journal, [], pauses, new DependencyGraph(), Now, Formats);
 }

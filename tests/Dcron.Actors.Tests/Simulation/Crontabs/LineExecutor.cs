@@ -30,6 +30,10 @@ internal sealed class LineExecutor
 
     public bool IsConnected => partition is not null;
 
+    public int Running => ledger.Running;
+
+    public int Queued => ledger.Waiting(machine.Clock);
+
     public void Connect(Action<object> to)
     {
         partition = to;
@@ -49,7 +53,8 @@ internal sealed class LineExecutor
     {
         var now = machine.Clock;
         foreach (var (id, (_, result)) in started.Where(one => ledger.IsRunning(one.Key) && one.Value.Result.FinishedAt <= now)) Finish(id, result);
-        if (!IsConnected) return;
+        if (!IsConnected || machine.AreExecutorsFrozen) return;
+        if (ledger.Capacity.Limit != machine.MaxRunning) ledger.Capacity = new ExecutorCapacity(machine.MaxRunning, 0, SoleJobMayUseAll: true);
         foreach (var end in ledger.Decide(now)) End(end.Attempt.Id, end.Outcome, end.Reason);
         while (ledger.TakeNext(now)?.Attempt is { } attempt) Start(attempt, now);
     }
@@ -69,7 +74,7 @@ internal sealed class LineExecutor
             work = line.Job.Work;
         }
 
-        var command = ((ShellWork)work).Command!;
+        var command = machine.EveryCommand ?? ((ShellWork)work).Command!;
         var end = command == "hang" ? now.AddYears(1) : now.AddMilliseconds(700);
         started[attempt.Id] = (attempt, new AttemptResult(command == "fail" ? Outcome.Failed : Outcome.Succeeded, null, "", now, end));
         machine.World.NoteStart(attempt.Id, command);
@@ -80,6 +85,7 @@ internal sealed class LineExecutor
     {
         switch (order)
         {
+            case Order.Arm x when machine.DropsNextStart.Remove(x.Attempt.Id.Execution.Job): break;
             case Order.Arm x: ledger.Arm(x.Attempt); break;
             case Order.Disarm x: Send(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;

@@ -5,7 +5,9 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Wire;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
@@ -47,6 +49,33 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool IsDiskFull { get; set; }
 
+    /// <summary>Why the crontab is refused; null: it is not. It takes effect with the next <see cref="Write"/>.</summary>
+    public string? CrontabError { get; set; }
+
+    /// <summary>What every command does instead; null: what its line says.</summary>
+    public string? EveryCommand { get; set; }
+
+    /// <summary>The jobs whose next start order is lost without a trace.</summary>
+    public HashSet<JobId> DropsNextStart { get; } = [];
+
+    /// <summary>The results of plain lines never reach the outbox.</summary>
+    public bool LosesResults { get; set; }
+
+    /// <summary>Until the next start, as are the other frozen parts.</summary>
+    public bool IsPlannerFrozen { get; set; }
+
+    public bool AreExecutorsFrozen { get; set; }
+
+    public int MaxRunning { get; set; } = 100;
+
+    public NodeAttempts Attempts => new([], local!.Running + member!.Running, local.Queued + member.Queued, 0);
+
+    public NodeView View => new(name, "", [NodeRoles.Executor], Target.AnyOneNode.Tags, "up", 0, Attempts.Running, Attempts.Queued, null)
+    {
+        MaxRunning = MaxRunning,
+        Drain = world.Scheduler.Partition.Nodes.IsDrained(member!.Node.Incarnation) ? new Drain(name, "", "", world.Now) : null,
+    };
+
     public bool LosesNextAnswer { get; set; }
 
     /// <summary>The next round that changes anything is saved, but the process dies before it acts.</summary>
@@ -66,6 +95,7 @@ internal sealed class Machine(string name, CrontabWorld world)
     {
         if (IsUp) return;
         inbox.Clear();
+        (IsPlannerFrozen, AreExecutorsFrozen) = (false, false);
         var planner = new LocalPlanner(SimulatedScheduler.Settings, Saved?.ToProto().ToCore(), $"boot {boot}", Clock, new ErrorsFail());
         process = (planner, new CrontabSync(name, world.NextNumber() << 20));
         Scan(isBoot: local is null, cronHasRun);
@@ -109,10 +139,10 @@ internal sealed class Machine(string name, CrontabWorld world)
     {
         if (process is not var (planner, sync)) return;
         member!.Work();
-        if (!Watches) return;
+        if (!Watches || IsPlannerFrozen) return;
         var round = planner.Decide(inbox.FindAll(sync.Take), Clock);
         inbox.Clear();
-        if (!round.Results.IsEmpty) outbox.Add(round.Results.ToProto().ToCore());
+        if (!round.Results.IsEmpty && !LosesResults) outbox.Add(round.Results.ToProto().ToCore());
         if (round.HasChanged)
         {
             Saved = IsDiskFull ? null : planner.State;
@@ -152,6 +182,7 @@ internal sealed class Machine(string name, CrontabWorld world)
             RebootLines = [.. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name))],
             CronHasRun = cronHasRun,
         };
+        if (CrontabError is { } cause) scan = WatchedCrontabs.None with { Inactive = [.. Lines.Select(line => new InactiveLine(line.IdOn(name), cause))] };
         Crontabs.Publish(scan);
         Tell(scan);
     }

@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Alerts;
+using Dcron.Core.Findings;
+using Dcron.Core.Health;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Tests.Simulation;
+
+/// <summary>The real health checks and alert rules over a simulated partition, in place of the actors that drive them.</summary>
+internal sealed class HealthObserver(DateTimeOffset since)
+{
+    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
+
+    private readonly AlertState book = new("simulation");
+    private readonly ClusterIncidents incidents = new();
+    private (Partition Partition, StallDetector Detector)? term;
+    private ImmutableArray<NodeView> nodes = [];
+    private DateTimeOffset lookedAt;
+    private int eventsSeen;
+
+    public List<Alert> Raised { get; } = [];
+
+    public ImmutableArray<Stall> Stalls { get; private set; } = [];
+
+    public IEnumerable<Alert> Firing => book.Watches.Values.SelectMany(watch => watch.Open);
+
+    public bool IsDue(DateTimeOffset now) => (now - lookedAt).Duration() >= Times.Interval;
+
+    /// <param name="probe">What a node's executor answers; null: nothing.</param>
+    public void Look(Partition partition, IEnumerable<JobEvent> journal, ImmutableArray<NodeView> up, Func<string, NodeAttempts?> probe, DateTimeOffset now)
+    {
+        (lookedAt, nodes) = (now, up);
+        if (term?.Partition != partition) term = (partition, new StallDetector(Times, "scheduler", 1, now));
+        var detector = term.Value.Detector;
+        detector.Note(0, partition.SampleWork(now));
+        detector.Note(nodes);
+        foreach (var node in detector.NodesToProbe) detector.Note(node, new ExecutorProbe(now, probe(node)));
+        var report = detector.Evaluate(now);
+        Stalls = report.Stalls;
+        Store(ClusterIncidents.JudgeStalls(book.Watches, report, now));
+        Store(incidents.JudgeNodes(book.Watches, nodes, Times.StallAfter, now));
+
+        var news = journal.Skip(eventsSeen).ToList();
+        eventsSeen += news.Count;
+        var setbacks = (JobsToEvaluate.Of(news)?.Jobs ?? []).ToLookup(one => one.Job, one => one.Setback);
+        foreach (var job in partition.Jobs.All.Where(job => !job.Deleted))
+        {
+            var facts = PartitionAlertFacts.Of(job, partition, now) with { Setbacks = [.. setbacks[job.Name].OfType<Setback>()] };
+            Store(JobIncidents.Judge(facts, book.Watches.GetValueOrDefault(job.Name.Value), since, now));
+        }
+
+        foreach (var watch in book.Watches.Values.Where(watch => watch.IsOfJob && partition.Jobs.Find(JobId.Of(watch.Key)) is not { Deleted: false }))
+            Store(JobIncidents.Deleted(watch, now));
+        new FiringAlerts(book.Watches, null).ApplyTo(partition);
+    }
+
+    /// <summary>What every view of the job renders; null: it is healthy, or stopped on purpose.</summary>
+    public Finding? FindingOf(JobId id, DateTimeOffset now)
+    {
+        var view = JobViews.Of(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);
+        return JobFindings.Of(view, new JobBlockers(nodes, _ => true, now).Find(view))?.Finding;
+    }
+
+    private void Store(AlertEntry entry)
+    {
+        Raised.AddRange(entry.Alerts.Where(alert => alert.Kind != AlertKind.Recovered));
+        book.Apply(entry with { Alerts = [] });
+    }
+}
