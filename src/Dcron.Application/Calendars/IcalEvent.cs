@@ -120,9 +120,11 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         return DateTimeZoneProviders.Tzdb.GetZoneOrNull(known) ?? DateTimeZoneProviders.Tzdb.GetZoneOrNull(string.Join('/', known.Split('/').TakeLast(2)));
     }
 
-    [GeneratedRegex(@"UNTIL=(?<until>[^;]*)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"UNTIL=(?<until>[^;]*)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Until();
 
-    [GeneratedRegex(@"^\+?P((?<w>\d{1,4})W)?((?<d>\d{1,4})D)?(T((?<h>\d{1,5})H)?((?<m>\d{1,6})M)?((?<s>\d{1,8})S)?)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^\+?P((?<w>\d{1,4})W)?((?<d>\d{1,4})D)?(T((?<h>\d{1,5})H)?((?<m>\d{1,6})M)?((?<s>\d{1,8})S)?)?$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Duration();
 }

@@ -58,7 +58,9 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
         if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);
     }
 
-    [GeneratedRegex(""";[ ]*TZID=("(?<zone>[^"]*)"|(?<zone>[^;]*))""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, 1000)]
+    [GeneratedRegex(
+        """;[ ]*TZID=("(?<zone>[^"]*)"|(?<zone>[^;]*))""",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex ZoneParameter();
 }
 

@@ -178,6 +178,6 @@ internal static partial class DkronHttp
         return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeout) : DefaultTimeout);
     }
 
-    [GeneratedRegex(@"(?<!\d)[1-5]\d\d(?!\d)", RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"(?<!\d)[1-5]\d\d(?!\d)", RegexOptions.CultureInvariant, System.Threading.Timeout.Infinite)]
     private static partial Regex StatusCode();
 }

@@ -11,7 +11,6 @@ internal static partial class CauseExtractor
 
     // An error that is followed by more ordinary output than this was probably survived.
     private const int MaxDistance = 60;
-    private const int Timeout = 10_000;
     private const RegexOptions Exact = RegexOptions.ExplicitCapture;
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | Exact;
 
@@ -79,46 +78,46 @@ internal static partial class CauseExtractor
     private static string Unmarked(string line) =>
         line.StartsWith(ShellWork.StderrMark.TrimEnd(), StringComparison.Ordinal) ? (line + "  ")[ShellWork.StderrMark.Length..] : line;
 
-    [GeneratedRegex(@"^\s+(at |File "")", Exact, Timeout)]
+    [GeneratedRegex(@"^\s+(at |File "")", Exact, Timeout.Infinite)]
     private static partial Regex Frame();
 
     [GeneratedRegex(
         @"^(g?make(\[\d+\])?: (\*\*\* \[.*\] Error \d+$|\*\*\* (Waiting for|Deleting file)|(Entering|Leaving) directory|Target .* not remade)"
         + @"|tar( \(child\))?: (Error is not recoverable|Exiting with failure status|Child returned status)"
-        + @"|Node\.js v\d|Done\. PASS=\d|Completed with \d+ error)", Exact, Timeout)]
+        + @"|Node\.js v\d|Done\. PASS=\d|Completed with \d+ error)", Exact, Timeout.Infinite)]
     private static partial Regex Trailer();
 
     [GeneratedRegex(
         @"^rsync error: |^rsync: connection unexpectedly closed|\bBroken pipe\b|\bcurrent transaction is aborted\b|\breturned non-zero exit status\b"
-        + @"|^([\w-]+ ){0,2}(failed|exited)( with (exit )?(code|status) \d+)?[.!]?$", AnyCase, Timeout)]
+        + @"|^([\w-]+ ){0,2}(failed|exited)( with (exit )?(code|status) \d+)?[.!]?$", AnyCase, Timeout.Infinite)]
     private static partial Regex Consequence();
 
     // dbt names the model in one line and gives the database's message, indented, in the next.
-    [GeneratedRegex(@"\b(Database|Runtime|Compilation) Error in (model|test|seed|snapshot) ", Exact, Timeout)]
+    [GeneratedRegex(@"\b(Database|Runtime|Compilation) Error in (model|test|seed|snapshot) ", Exact, Timeout.Infinite)]
     private static partial Regex DbtHeading();
 
-    [GeneratedRegex(@"^([\w$]+\.)*([A-Z][\w$]*)?(Exception|Error)( \([\w-]+\)| \[\w+\])?(: |$)", Exact, Timeout)]
+    [GeneratedRegex(@"^([\w$]+\.)*([A-Z][\w$]*)?(Exception|Error)( \([\w-]+\)| \[\w+\])?(: |$)", Exact, Timeout.Infinite)]
     private static partial Regex ExceptionName();
 
-    [GeneratedRegex(@"^[\d\s\[\]:.,TZ+-]*(INFO|DEBUG|TRACE)\b", Exact, Timeout)]
+    [GeneratedRegex(@"^[\d\s\[\]:.,TZ+-]*(INFO|DEBUG|TRACE)\b", Exact, Timeout.Infinite)]
     private static partial Regex Informational();
 
-    [GeneratedRegex(@"\b(error|failed)[:=] ?0(?![\w.])|(?<![\w.:] ?)0 (error|failed)\b|, 0 (error|failed)\b", AnyCase, Timeout)]
+    [GeneratedRegex(@"\b(error|failed)[:=] ?0(?![\w.])|(?<![\w.:] ?)0 (error|failed)\b|, 0 (error|failed)\b", AnyCase, Timeout.Infinite)]
     private static partial Regex ZeroCount();
 
     [GeneratedRegex(@"(error|exception|fatal|panic)\]?:|(?-i:\b(ERROR|FATAL|CRITICAL)\b(?!=)|^Caused by: |^Exception in thread |^g?make\S*: \*\*\* )",
-        AnyCase, Timeout)]
+        AnyCase, Timeout.Infinite)]
     private static partial Regex Error();
 
     // The lookarounds exclude file names such as docs/error.html.
     [GeneratedRegex(
         @"(?<![\w/.-])(error|failed|cannot|can't|could not|unable|denied|refused|not found|no such|no space|not exist|timed out"
-        + @"|quota exceeded|read-only file system|out of memory)(?![\w/-]|\.\w)", AnyCase, Timeout)]
+        + @"|quota exceeded|read-only file system|out of memory)(?![\w/-]|\.\w)", AnyCase, Timeout.Infinite)]
     private static partial Regex Complaint();
 
     [GeneratedRegex(
         @"^(\[?(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d[\d.,:+Z-]*\]?\s+)?"
         + @"(Caused by: |Exception in thread ""[^""]*"" |Unhandled exception\. |---> |\[cause\]: )?"
-        + @"(\[(error|fatal)\]:?\s*|(error|fatal):\s*|(?-i:ERROR)\s+)?", AnyCase, Timeout)]
+        + @"(\[(error|fatal)\]:?\s*|(error|fatal):\s*|(?-i:ERROR)\s+)?", AnyCase, Timeout.Infinite)]
     private static partial Regex Preamble();
 }

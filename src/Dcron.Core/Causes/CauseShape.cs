@@ -9,7 +9,6 @@ internal static partial class CauseShape
 
     // Enough to tell /srv/in from /etc/app. Deeper directories are often named after a job, a customer or a run.
     private const int KeptDirectories = 2;
-    private const int Timeout = 10_000;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     public static string Of(string line)
@@ -30,22 +29,22 @@ internal static partial class CauseShape
     }
 
     // These hit every program that uses the file system, whichever file it was writing.
-    [GeneratedRegex("no space left on device|disk quota exceeded|read-only file system", Options, Timeout)]
+    [GeneratedRegex("no space left on device|disk quota exceeded|read-only file system", Options, Timeout.Infinite)]
     private static partial Regex FileSystemFault();
 
     // A quoted absolute path, which may contain spaces, or a word. Either may be followed by a line and a column.
-    [GeneratedRegex("""((?<=['"‘])(?<text>/[^'"’:]+)(?=['"’])|(?<text>[^\s'"‘’`()\[\]<>,;:=|]+))(:\d+(?![\w/]))*""", Options, Timeout)]
+    [GeneratedRegex("""((?<=['"‘])(?<text>/[^'"’:]+)(?=['"’])|(?<text>[^\s'"‘’`()\[\]<>,;:=|]+))(:\d+(?![\w/]))*""", Options, Timeout.Infinite)]
     private static partial Regex Token();
 
     // Only a known extension tells orders.dump from db1.internal or public.orders. "//host" is the start of a URL.
     [GeneratedRegex(
         @"^(~|\.\.?)?/[^/]|^(?!//[^/]*$).+\.(csv|tsv|txt|log|jsonl?|xml|ya?ml|toml|ini|conf|sql|sqlite|dump|bak|tmp|dat|parquet|avro|xlsx?|pdf|html?|png|jpe?g"
-        + @"|tar|t?gz|bz2|xz|zst|zip|py|[cm]?js|ts|java|jar|cs|dll|sh|rb|php|go|c|cpp)$", Options, Timeout)]
+        + @"|tar|t?gz|bz2|xz|zst|zip|py|[cm]?js|ts|java|jar|cs|dll|sh|rb|php|go|c|cpp)$", Options, Timeout.Infinite)]
     private static partial Regex Path();
 
     // Short numbers stay, because 404 is not 500. So do the digits of a host name such as db1001.
     [GeneratedRegex(
         @"\d{4}-\d\d-\d\d|(?<![\d.])\d\d:\d\d(:\d\d)?([.,]\d+)?|\b(0x)?[0-9a-f-]{8,}\b|\b\d+(\.\d+)? ?(ms|s|(milli)?seconds)\b|(?<![a-z\d])\d{4,}|\d{6,}",
-        Options, Timeout)]
+        Options, Timeout.Infinite)]
     private static partial Regex Variable();
 }

@@ -6,7 +6,6 @@ namespace Dcron.Core.Causes;
 public static partial class OutputLines
 {
     private const int MaxLength = 300;
-    private const int Patience = 10_000;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     /// <summary>Without colours, control characters and empty lines; long ones are cut.</summary>
@@ -46,9 +45,9 @@ public static partial class OutputLines
     // Stored output has U+241B in place of ESC, and U+2407 in place of BEL.
     [GeneratedRegex(
         @"[\e\u241B](\[[0-?]*[ -/]*[@-~]|[\]_][^\a\e\u2407\u241B\n]*([\a\u2407]|[\e\u241B]\\)?|\(.)?|[\p{Cc}-[\t\r\n]]",
-        RegexOptions.ExplicitCapture, Patience)]
+        RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Control();
 
-    [GeneratedRegex(@"\b[0-9a-f-]{8,}\b|\d[\d.,]*", Options, Patience)]
+    [GeneratedRegex(@"\b[0-9a-f-]{8,}\b|\d[\d.,]*", Options, Timeout.Infinite)]
     private static partial Regex Number();
 }

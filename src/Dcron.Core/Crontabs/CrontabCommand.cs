@@ -86,6 +86,6 @@ internal static partial class CrontabCommand
     private static string Escape(string text) => text.Replace("%", "\\%", StringComparison.Ordinal);
 
     // %20 and the like.
-    [GeneratedRegex(@"\S%[0-9A-Fa-f]{2}", RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"\S%[0-9A-Fa-f]{2}", RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Escaped();
 }

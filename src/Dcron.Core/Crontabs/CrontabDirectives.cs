@@ -75,6 +75,6 @@ internal sealed partial record CrontabDirectives
 
     public OverlapPolicy OverlapWith(CrontabFlags flags) => Overlap ?? (flags.HasFlag(CrontabFlags.SingleInstance) ? OverlapPolicy.Skip : OverlapPolicy.Allow);
 
-    [GeneratedRegex("""(?>"[^"]*"|[^\s,])+""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex("""(?>"[^"]*"|[^\s,])+""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, System.Threading.Timeout.Infinite)]
     private static partial Regex Word();
 }

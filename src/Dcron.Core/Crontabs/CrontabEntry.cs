@@ -120,7 +120,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     }
 
     // The date tells the start of '@every 2w from DATE' from a command or user named 'from'.
-    [GeneratedRegex(@"^from[ \t]+[0-9]{4}-[^ \t]*([ \t]+[0-9]{2}:[^ \t]*)?[ \t]*", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^from[ \t]+[0-9]{4}-[^ \t]*([ \t]+[0-9]{2}:[^ \t]*)?[ \t]*", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex StartDate();
 
     private static CrontabEntry? Finish(List<string> schedule, string rest, CrontabFormat format, bool told, Action<CrontabSeverity, string> note)
@@ -207,23 +207,25 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     private static bool IsAnacron(string line) => Anacron().Match(line) is { Success: true } shape && !TimeField().IsMatch(shape.Groups["name"].Value);
 
     // Anything else is prose.
-    [GeneratedRegex(@"^([0-9*?~@]|[Hh]([/(]|$))", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^([0-9*?~@]|[Hh]([/(]|$))", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex BeginsSchedule();
 
     private const string Names = "mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
 
     [GeneratedRegex(
         $@"^([*?]|[0-9]{{1,2}}|{Names})([-/,#]([0-9]{{1,4}}|\*|{Names}))*[LW]?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, 1000)]
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex SixthField();
 
-    [GeneratedRegex(@"^([0-9]+|@(daily|weekly|monthly|yearly|annually))[ \t]+[0-9]+[ \t]+(?<name>[A-Za-z][^ \t]*)([ \t]|$)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^([0-9]+|@(daily|weekly|monthly|yearly|annually))[ \t]+[0-9]+[ \t]+(?<name>[A-Za-z][^ \t]*)([ \t]|$)",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Anacron();
 
     // What could be the day of month in a cron line of ours.
-    [GeneratedRegex(@"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex TimeField();
 
-    [GeneratedRegex("^@[0-9]+$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex("^@[0-9]+$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex BsdInterval();
 }

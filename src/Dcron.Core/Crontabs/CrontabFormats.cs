@@ -115,18 +115,23 @@ internal static partial class CrontabFormats
     private static CrontabFormat? Heading(string comment) =>
         Columns().Match(comment) is { Success: true } columns ? columns.Groups["user"].Success ? CrontabFormat.System : CrontabFormat.User : null;
 
-    [GeneratedRegex(@"(\bdow|\*)[ \t]+(?<user>user(-?name)?[ \t]+)?command\b", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, 1000)]
+    [GeneratedRegex(
+        @"(\bdow|\*)[ \t]+(?<user>user(-?name)?[ \t]+)?command\b",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex Columns();
 
     // Also with a domain, and BSD's user:group and user/class.
-    [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex AccountShape();
 
     // Interpreters with any version, and files named as scripts.
-    [GeneratedRegex(@"^(php|python|perl|ruby|node|lua|Rscript)[0-9.]*$|\.(sh|bash|py|pl|rb|php|js|jar|R)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^(php|python|perl|ruby|node|lua|Rscript)[0-9.]*$|\.(sh|bash|py|pl|rb|php|js|jar|R)$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Script();
 
     // ./x, ~/x, NAME=value
-    [GeneratedRegex(@"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex CommandStart();
 }

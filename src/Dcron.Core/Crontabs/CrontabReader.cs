@@ -210,6 +210,6 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         return $"{name}-{number}";
     }
 
-    [GeneratedRegex(@"^#[ \t]*dcron:(?<setting>.*)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^#[ \t]*dcron:(?<setting>.*)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Directive();
 }

@@ -70,6 +70,6 @@ internal static partial class CrontabTimes
         static string Short(string text, int? value) => text is ['0', _, _, ..] ? $"{value}" : text;
     }
 
-    [GeneratedRegex(@"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]*))?)(/(?<step>[0-9A-Za-z]*))?", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]*))?)(/(?<step>[0-9A-Za-z]*))?", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex CronItem();
 }

@@ -128,16 +128,18 @@ internal static partial class CrontabTimes
         return named < 0 || (index == 3 && named == 0) ? null : named;
     }
 
-    [GeneratedRegex(@"^(?<from>\w*)~(?<to>\w*)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^(?<from>\w*)~(?<to>\w*)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex RandomRange();
 
-    [GeneratedRegex(@"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]+))?)(/(?<step>[0-9]+))?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]+))?)(/(?<step>[0-9]+))?$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Stepped();
 
     private const string PlainValue = "([0-9]+|[A-Za-z]{3})";
     private const string PlainItem = @"((\*|" + PlainValue + "-" + PlainValue + ")(/[0-9]+)?|" + PlainValue + ")";
 
     // Numbers, names of three letters, ranges, steps after a star or a range: no H, L, W, # and the like.
-    [GeneratedRegex("^" + PlainItem + "(," + PlainItem + ")*$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex("^" + PlainItem + "(," + PlainItem + ")*$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Plain();
 }

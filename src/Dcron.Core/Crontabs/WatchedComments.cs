@@ -77,6 +77,6 @@ internal sealed partial class WatchedComments(WatchedFile file)
     }
 
     // Also "# Dcron: once" and "# dcron once", which would otherwise be comments that nobody reports.
-    [GeneratedRegex(@"#\s*dcron(\s*:|\s+(?=once\s*$|(once\s+)?[a-z]+=))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"#\s*dcron(\s*:|\s+(?=once\s*$|(once\s+)?[a-z]+=))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Directive();
 }

@@ -75,15 +75,15 @@ internal static partial class ForeignSchedules
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
-    [GeneratedRegex(@"^(?<name>cron|rate|at)\s*\((?<body>.*)\)$", Options, 1000)]
+    [GeneratedRegex(@"^(?<name>cron|rate|at)\s*\((?<body>.*)\)$", Options, Timeout.Infinite)]
     private static partial Regex AwsCall();
 
-    [GeneratedRegex("^(?<count>[0-9]+) (?<unit>minute|hour|day)s?$", Options, 1000)]
+    [GeneratedRegex("^(?<count>[0-9]+) (?<unit>minute|hour|day)s?$", Options, Timeout.Infinite)]
     private static partial Regex Rate();
 
-    [GeneratedRegex(@"^(CRON_)?TZ=(?<zone>\S+)\s+(?<rest>[^=]+)$", Options, 1000)]
+    [GeneratedRegex(@"^(CRON_)?TZ=(?<zone>\S+)\s+(?<rest>[^=]+)$", Options, Timeout.Infinite)]
     private static partial Regex ZonePrefix();
 
-    [GeneratedRegex("(?<=^|,)(?<from>[0-9a-z]{3}|[0-9])/", Options, 1000)]
+    [GeneratedRegex("(?<=^|,)(?<from>[0-9a-z]{3}|[0-9])/", Options, Timeout.Infinite)]
     private static partial Regex OpenStep();
 }

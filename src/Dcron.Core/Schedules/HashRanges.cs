@@ -32,6 +32,7 @@ internal static partial class HashRanges
         return step == size ? $"{start}" : $"{start}-{to}/{step}";
     }
 
-    [GeneratedRegex(@"^[Hh]\((?<from>\w+)-(?<to>\w+)\)(/(?<step>[0-9]{1,2}))?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(
+        @"^[Hh]\((?<from>\w+)-(?<to>\w+)\)(/(?<step>[0-9]{1,2}))?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Shape();
 }

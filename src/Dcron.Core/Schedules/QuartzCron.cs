@@ -49,10 +49,10 @@ internal static partial class QuartzCron
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
-    [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", Options, 1000)]
+    [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", Options, Timeout.Infinite)]
     private static partial Regex Years();
 
     [GeneratedRegex(
-        @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$", Options, 1000)]
+        @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$", Options, Timeout.Infinite)]
     private static partial Regex WeekdayItem();
 }

@@ -63,21 +63,21 @@ internal static partial class SystemdCalendar
     private const string Day = "(mon(day)?|tue(sday)?|wed(nesday)?|thu(rsday)?|fri(day)?|sat(urday)?|sun(day)?)";
     private const string Values = "[0-9*][0-9.,/]*";
 
-    [GeneratedRegex($@"^{Day}((,|-|\.\.){Day})*,?$", Options, 1000)]
+    [GeneratedRegex($@"^{Day}((,|-|\.\.){Day})*,?$", Options, Timeout.Infinite)]
     private static partial Regex Weekdays();
 
-    [GeneratedRegex($"^((?<year>{Values})-)?(?<month>{Values})(-|(?<fromEnd>~))(?<day>{Values})$", Options, 1000)]
+    [GeneratedRegex($"^((?<year>{Values})-)?(?<month>{Values})(-|(?<fromEnd>~))(?<day>{Values})$", Options, Timeout.Infinite)]
     private static partial Regex Date();
 
-    [GeneratedRegex($"^(?<hour>{Values}):(?<minute>{Values})(:(?<second>{Values}))?$", Options, 1000)]
+    [GeneratedRegex($"^(?<hour>{Values}):(?<minute>{Values})(:(?<second>{Values}))?$", Options, Timeout.Infinite)]
     private static partial Regex Time();
 
-    [GeneratedRegex("[a-z]{3,}", Options, 1000)]
+    [GeneratedRegex("[a-z]{3,}", Options, Timeout.Infinite)]
     private static partial Regex Name();
 
-    [GeneratedRegex("(?<![0-9.])0+(?=[0-9])", Options, 1000)]
+    [GeneratedRegex("(?<![0-9.])0+(?=[0-9])", Options, Timeout.Infinite)]
     private static partial Regex LeadingZeros();
 
-    [GeneratedRegex("(?<![0-9/])[0-9]{2}(?![0-9])", Options, 1000)]
+    [GeneratedRegex("(?<![0-9/])[0-9]{2}(?![0-9])", Options, Timeout.Infinite)]
     private static partial Regex ShortYear();
 }

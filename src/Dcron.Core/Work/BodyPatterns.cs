@@ -41,6 +41,6 @@ internal static partial class BodyPatterns
     [GeneratedRegex(
         @"(?<set>\[\^?\]?(\\.|[^\]\\])*\]|\\[pP]\{[^}]*\}|\\u....|\\x..|\\c.|\\[0-7]{3}|\\[dDsSwW]|\\?[^\x00-\x7F])|\\.",
         RegexOptions.ExplicitCapture | RegexOptions.Singleline | RegexOptions.CultureInvariant,
-        10_000)]
+        Timeout.Infinite)]
     private static partial Regex Token();
 }

@@ -12,9 +12,6 @@ internal static partial class YamlScalar
 {
     private const string TextTag = "tag:yaml.org,2002:str";
 
-    // None of these patterns can take long; the limit is for whoever changes one.
-    private const int MatchTimeout = 1000;
-
     /// <exception cref="YamlException">It has no JSON form.</exception>
     public static void Write(Utf8JsonWriter json, ScalarEvent scalar, YamlPlace place)
     {
@@ -64,29 +61,31 @@ internal static partial class YamlScalar
     private static YamlException Wrong(ScalarEvent scalar, string message) => new(scalar.Start, scalar.End, message);
 
     // Characters that YAML keeps for itself where they stand.
-    [GeneratedRegex("^[&*!%@`'\"#|>{}\\[\\],]|^[-?:]( |$)|: |:$| #|^ | $", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex("^[&*!%@`'\"#|>{}\\[\\],]|^[-?:]( |$)|: |:$| #|^ | $", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Marked();
 
     // Numbers with _ in them, binary ones, times and dates of YAML 1.1.
-    [GeneratedRegex(@"^[-+]?([0-9][0-9_]*(\.[0-9_]*)?|0b[01_]+|0x[0-9a-fA-F_]+|[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?)$|^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ].*)?$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex(
+        @"^[-+]?([0-9][0-9_]*(\.[0-9_]*)?|0b[01_]+|0x[0-9a-fA-F_]+|[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?)$|^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ].*)?$",
+        RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Older();
 
     // Converting a whole number of any length exactly could take for ever; beyond this it is read as a fraction is.
-    [GeneratedRegex("^[-+]?[0-9]{1,100}$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex("^[-+]?[0-9]{1,100}$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Whole();
 
-    [GeneratedRegex(@"^-?[0-9]+(\.[0-9]+)?$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex(@"^-?[0-9]+(\.[0-9]+)?$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex DecimalNumber();
 
-    [GeneratedRegex("^0o[0-7]{1,100}$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex("^0o[0-7]{1,100}$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Octal();
 
-    [GeneratedRegex("^0x[0-9a-fA-F]{1,100}$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex("^0x[0-9a-fA-F]{1,100}$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Hexadecimal();
 
-    [GeneratedRegex(@"^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex(@"^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Fraction();
 
-    [GeneratedRegex(@"^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$", RegexOptions.ExplicitCapture, MatchTimeout)]
+    [GeneratedRegex(@"^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex NotFinite();
 }

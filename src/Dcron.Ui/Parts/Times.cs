@@ -79,7 +79,7 @@ internal static partial class Times
         static string Two(int many, string unit, int rest, string smaller) => rest == 0 ? $"{many} {unit}" : $"{many} {unit} {rest} {smaller}";
     }
 
-    [GeneratedRegex(@"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Instant();
 
     private static DateTimeOffset In(DateTimeOffset at, Viewer viewer) => TimeZoneInfo.ConvertTime(at, viewer.TimeZone);

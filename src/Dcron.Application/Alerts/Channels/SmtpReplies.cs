@@ -52,9 +52,9 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
-    [GeneratedRegex(@"[\s\p{Cc}]+", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"[\s\p{Cc}]+", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Blanks();
 
-    [GeneratedRegex("[A-Za-z0-9+/=]{32,}", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex("[A-Za-z0-9+/=]{32,}", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Encoded();
 }
