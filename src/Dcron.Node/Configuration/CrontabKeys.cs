@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Hocon;
-using Dcron.Runners.Crontabs;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;

@@ -1,4 +1,5 @@
 using Dcron.Core.Schedules;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 

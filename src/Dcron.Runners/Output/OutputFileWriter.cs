@@ -84,7 +84,7 @@ internal sealed class OutputFileWriter
             Signal(ref arrived);
         }
 
-        await ((Task)failure.Task).WaitAsync(Patience, clock, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await failure.Task.WaitCountedAsync(Patience, clock).WaitAsync(hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!hurry.IsCancellationRequested) End(NoResponse);
         else if (!await failure.Task.EndsWithinAsync(BlockingCalls.Grace, clock, hurry)) End("the file system did not respond in time");
         return await failure.Task;
@@ -92,7 +92,7 @@ internal sealed class OutputFileWriter
 
     private async Task WaitOrGiveUpAsync(Task caughtUp)
     {
-        await caughtUp.WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        await caughtUp.WaitCountedAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (!caughtUp.IsCompleted) End(NoResponse);
     }
 

@@ -210,7 +210,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     {
         output.Files?.ExpectRest();
         // Something in the background may keep the pipe open. The attempt has ended all the same.
-        await OutputClosed.WaitAsync(OutputGrace, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await OutputClosed.WaitCountedAsync(OutputGrace, clock);
         foreach (var pipe in pipes) pipe.Forget();
     }
 

@@ -74,8 +74,8 @@ public sealed class ShimClockSpec : IDisposable
 
     private static async Task<ShimConnection> AttachAsync(Socket socket)
     {
-        var connection = new ShimConnection(ShimChannel.Over(socket), killShim: () => { }, Runs.Node) { Pid = 0 };
-        Assert.NotNull(await connection.OpenAsync(Patience, TimeProvider.System));
+        var connection = new ShimConnection(ShimChannel.Over(socket), killShim: () => { }, Runs.Node, TimeProvider.System) { Pid = 0 };
+        Assert.NotNull(await connection.OpenAsync(Patience));
         return connection;
     }
 

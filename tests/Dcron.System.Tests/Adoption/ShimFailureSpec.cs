@@ -52,19 +52,29 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_frozen_shim_is_killed_with_its_commands_after_a_minute_of_unanswered_pings()
+    public async Task New_commands_leave_a_frozen_shim_which_is_killed_with_its_commands_after_a_minute()
     {
-        var node = await machine.StartAsync();
-        var command = node.Start("job", Gates.Command("job"));
-        await command.UntilOutputAsync("before\n");
-        await Gates.UntilBegunAsync("job");
-        Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
+        var (node, command) = await FreezeUnderCommandAsync();
 
         await AdvanceUntilAsync(node, TimeSpan.FromSeconds(ShimConnection.MaxUnanswered / 4), () => command.HasEnded);
 
         Assert.Equal(LostWithShim, await command.ReasonAsync());
         await Gates.UntilEndedAsync("job");
         await Gates.UntilGoneAsync(Gates.Shim("job"));
+    }
+
+    [Fact]
+    public async Task A_shim_that_recovers_finishes_its_commands_starts_no_others_and_ends()
+    {
+        var (node, command) = await FreezeUnderCommandAsync();
+
+        Gates.Signal(Gates.Shim("job"), Unix.Current.SigCont);
+        Gates.Open("job");
+
+        Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
+        node.Settle("job");
+        await Gates.UntilGoneAsync(Gates.Shim("job"));
+        Assert.Equal(1, Gates.Starts("next"));
     }
 
     [Fact]
@@ -247,6 +257,26 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         node.Clock.Advance(step);
         return holds();
     });
+
+    /// <summary>Also runs the command <c>next</c>, which is ordered after the shim froze.</summary>
+    private async Task<(ShimClient Node, FollowedCommand Command)> FreezeUnderCommandAsync()
+    {
+        var node = await machine.StartAsync();
+        var command = node.Start("job", Gates.Command("job"));
+        await command.UntilOutputAsync("before\n");
+        await Gates.UntilBegunAsync("job");
+        Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
+        await Until.TrueAsync("the shim is frozen", () => ProcessStat.Of(Gates.Shim("job"))?.State == "T");
+        node.Clock.Advance(TimeSpan.FromSeconds(ShimConnection.MaxUnansweredBeforeStart + 1));
+
+        var next = node.Start("next", Gates.Begin("next"));
+
+        Assert.Equal(Outcome.Succeeded, (await next.EndAsync()).Outcome);
+        Assert.NotEqual(Gates.Shim("job"), Gates.Shim("next"));
+        Assert.Contains($"(process {Gates.Shim("job")}) does not respond", Assert.Single(node.Warnings), StringComparison.Ordinal);
+        node.Shims.ForgetSettled();
+        return (node, command);
+    }
 
     private async Task CrashUnderCommandAsync(string? command = null)
     {

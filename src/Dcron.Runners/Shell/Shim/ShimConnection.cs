@@ -8,16 +8,24 @@ namespace Dcron.Runners.Shell.Shim;
 
 /// <summary>A node's connection to one shim, and the commands that run there. If the shim dies, this kills them, since nobody else could.</summary>
 /// <param name="killShim">Kills the shim's process.</param>
-internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node)
+internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node, TimeProvider clock)
 {
     /// <summary>Unanswered pings after which a shim is frozen. They are counted, not timed, since the whole machine may have been paused.</summary>
     public const int MaxUnanswered = 60;
+
+    /// <summary>Unanswered pings after which new commands go to another shim.</summary>
+    public const int MaxUnansweredBeforeStart = 3;
+
+    /// <summary>A shim that has sent something this recently gets an order without a ping, so a busy node pays no round trip.</summary>
+    private static readonly TimeSpan TrustedFor = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
     private readonly Dictionary<ulong, ShimCommand> running = [];
     private readonly List<ShimCommand> held = [];
     private readonly TaskCompletionSource<Welcome?> welcomed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong lastKey;
+    private TaskCompletionSource<bool>? answer;
+    private long heardAt;
     private int unanswered;
     private bool isDetached, isDead;
 
@@ -38,13 +46,34 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         get { lock (gate) return isDead; }
     }
 
+    /// <summary>A command that this node ordered is running, or a ping is unanswered. The shim must stay under watch.</summary>
+    public bool IsBusy
+    {
+        get { lock (gate) return (lastKey > 0 && running.Count > 0) || answer is not null; }
+    }
+
     /// <summary>Null: the shim has ended, or did not respond in time.</summary>
-    public async Task<Welcome?> OpenAsync(TimeSpan timeout, TimeProvider clock)
+    public async Task<Welcome?> OpenAsync(TimeSpan timeout)
     {
         new Thread(Read) { IsBackground = true, Name = "shim reader" }.UnsafeStart();
-        await ((Task)welcomed.Task).WaitAsync(timeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await welcomed.Task.WaitCountedAsync(timeout, clock);
         welcomed.TrySetResult(null);
         return await welcomed.Task;
+    }
+
+    /// <summary>False: the shim is frozen or dead, or the node has detached.</summary>
+    public Task<bool> RespondsAsync(long stamp)
+    {
+        lock (gate)
+        {
+            if (isDead || isDetached) return Task.FromResult(false);
+            if (answer is not null) return answer.Task;
+            if (clock.GetElapsedTime(heardAt) < TrustedFor) return Task.FromResult(true);
+            answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (unanswered > MaxUnansweredBeforeStart) answer.SetResult(false);
+            channel.Send(new Frame { Ping = stamp });
+            return answer.Task;
+        }
     }
 
     /// <summary>Null: it was not ordered, because the shim has died or the node has detached.</summary>
@@ -65,19 +94,27 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     /// <summary>To be called each second. The pings also tell the shim from when to count its fence.</summary>
     public void Ping(long stamp)
     {
+        int count;
         lock (gate)
         {
-            if (running.Count == 0 || isDetached) return;
+            if ((running.Count == 0 && answer is null) || isDetached) return;
+            count = ++unanswered;
+            if (count > MaxUnansweredBeforeStart) answer?.TrySetResult(false);
         }
 
-        if (Interlocked.Increment(ref unanswered) > MaxUnanswered) killShim();
+        if (count > MaxUnanswered) killShim();
         else channel.Send(new Frame { Ping = stamp });
     }
 
     /// <summary>Leaves the commands to the shim. Completes when everything that was sent before has been written.</summary>
     public Task Detach()
     {
-        lock (gate) isDetached = true;
+        lock (gate)
+        {
+            isDetached = true;
+            Answer(false);
+        }
+
         channel.Close();
         return channel.Flushed;
     }
@@ -86,9 +123,10 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     {
         while (channel.Receive() is { } frame)
         {
-            Volatile.Write(ref unanswered, 0);
             lock (gate)
             {
+                (unanswered, heardAt) = (0, clock.GetTimestamp());
+                Answer(true);
                 if (!isDetached) Take(frame);
             }
         }
@@ -98,6 +136,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         lock (gate)
         {
             isDead = true;
+            Answer(false);
             abandoned = isDetached ? [] : [.. running.Values];
             if (!isDetached) running.Clear();
         }
@@ -107,6 +146,12 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         // It may only have sent something unreadable, and must start nothing more.
         killShim();
         Kill(abandoned);
+    }
+
+    private void Answer(bool responds)
+    {
+        answer?.TrySetResult(responds);
+        answer = null;
     }
 
     private void Take(Frame frame)
@@ -137,7 +182,9 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
             var reason = $"killed because the shim of node {node} ended while it ran";
             try
             {
-                if ((command.Process ?? unreported.Find(command.Id)) is { } process && Session.HasRemains(process, Unix.Current))
+                if ((command.Process ?? unreported.Find(command.Id)) is not { } process)
+                    reason = $"the shim of node {node} ended before it confirmed the start; the command may not have run";
+                else if (Session.HasRemains(process, Unix.Current))
                     Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
             }
             catch (IOException fault)

@@ -55,11 +55,11 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         var process = ChildProcess.Start(launch);
         var errors = ReadErrorsAsync(process.Output[1]);
         var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);
-        var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = Listens ? options.SocketFolder : "", HasScope = hasScope };
+        var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = Listens ? ChooseSocketFolder() : "", HasScope = hasScope };
         channel.Send(new Frame { Init = init });
 
-        var connection = new ShimConnection(channel, process.Kill, options.Node) { Pid = process.Pid, HasScope = hasScope, Listens = Listens };
-        if (await connection.OpenAsync(options.AttachTimeout, clock) is not { } welcome)
+        var connection = new ShimConnection(channel, process.Kill, options.Node, clock) { Pid = process.Pid, HasScope = hasScope, Listens = Listens };
+        if (await connection.OpenAsync(options.AttachTimeout) is not { } welcome)
         {
             process.Kill();
             var said = await errors is { Length: > 0 } text ? text : $"it did not respond ({(await process.Exited).Reason})";
@@ -75,6 +75,20 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
 
         _ = WarnOfDeathAsync(process, errors);
         return connection;
+    }
+
+    private string ChooseSocketFolder()
+    {
+        var folder = options.SocketFolder!;
+        try
+        {
+            return options.Fallback is null || FallbackFolder.IsWritable(folder) ? folder : options.Fallback.Open();
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            // The shim reports why it cannot listen.
+            return folder;
+        }
     }
 
     private async Task WarnOfDeathAsync(ChildProcess process, Task<string> errors)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Nodes;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
@@ -12,4 +13,7 @@ public sealed record ShimOptions(ImmutableArray<string> Program, string Node, In
 {
     /// <summary>How long a shim may take to start or to answer a successor.</summary>
     public TimeSpan AttachTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Takes the socket while <see cref="SocketFolder"/> is not writable; null: nothing does.</summary>
+    public FallbackFolder? Fallback { get; init; }
 }

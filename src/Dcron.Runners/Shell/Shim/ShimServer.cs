@@ -55,7 +55,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         }
 
         listener?.Dispose();
-        if (address is not null && File.Exists(address.Path)) File.Delete(address.Path);
+        if (File.Exists(address?.Path)) address.Remove();
         // A daemon that a command left behind would die of SIGPIPE without a reader.
         Task closed;
         lock (gate) closed = Task.WhenAll(leftBehind);

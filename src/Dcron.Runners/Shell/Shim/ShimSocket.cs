@@ -51,8 +51,20 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         }
         catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused || !File.Exists(Path))
         {
-            File.Delete(Path);
+            Remove();
             return null;
+        }
+    }
+
+    public void Remove()
+    {
+        try
+        {
+            File.Delete(Path);
+        }
+        catch (IOException)
+        {
+            // On a read-only disk, it stays for a later process to remove.
         }
     }
 

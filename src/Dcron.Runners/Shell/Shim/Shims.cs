@@ -85,7 +85,8 @@ public sealed class Shims
     /// <summary>Attaches to the shims of earlier processes, and starts this one's. The caller holds the lock of the node's start ledger.</summary>
     public async Task OpenAsync()
     {
-        var attached = await Task.WhenAll((options.SocketFolder is { } folder ? ShimSocket.In(folder) : []).Select(AttachAsync));
+        string?[] folders = [options.SocketFolder, options.Fallback?.Find()];
+        var attached = await Task.WhenAll(folders.OfType<string>().SelectMany(ShimSocket.In).Select(AttachAsync));
         lock (gate)
         {
             earlier.AddRange(attached.OfType<ShimConnection>());
@@ -119,7 +120,7 @@ public sealed class Shims
             foreach (var ofShim in settled.GroupBy(command => command.Shim))
                 ofShim.Key.Send(new Frame { Forget = new() { Keys = { ofShim.Select(command => command.Key) } } });
             settled.Clear();
-            foreach (var done in earlier.FindAll(shim => !unsettled.Values.Any(command => command.Shim == shim)))
+            foreach (var done in earlier.FindAll(shim => !shim.IsBusy && !unsettled.Values.Any(command => command.Shim == shim)))
             {
                 earlier.Remove(done);
                 _ = done.Detach();
@@ -141,9 +142,10 @@ public sealed class Shims
     internal async Task<RunEnd> RunAsync(Command command, Run run, CancellationToken stop)
     {
         if (!TryGetOwn(out var starting)) return new RunEnd(Outcome.Lost, null, CutOff.Reason(run.Node));
-        await ((Task)starting).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var responding = RespondingAsync(starting);
+        await ((Task)responding).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
-        var shim = await starting;
+        if (await responding is not { } shim) return await RunAsync(command, run, stop);
         var start = command.ToProto(shim.HasScope);
         Describe(start, run, shim.Listens);
         ShimCommand? started;
@@ -154,6 +156,23 @@ public sealed class Shims
         }
 
         return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
+    }
+
+    /// <summary>Null: the shim is gone or frozen. An order cannot be taken back from a frozen shim, so none is sent to it.</summary>
+    private async Task<ShimConnection?> RespondingAsync(Task<ShimConnection> starting)
+    {
+        var shim = await starting;
+        if (await shim.RespondsAsync(bootClock.Milliseconds)) return shim;
+        lock (gate)
+        {
+            if (own != starting || isDetached || shim.IsDead) return null;
+            // It may only be slow, so its commands get more time.
+            earlier.Add(shim);
+            own = null;
+        }
+
+        warn($"The shim (process {shim.Pid}) does not respond. New commands start in a new shim. Unless it recovers, it is killed with its commands.");
+        return null;
     }
 
     private void Describe(Start start, Run run, bool isAdoptable)
@@ -205,13 +224,13 @@ public sealed class Shims
         try
         {
             if (socket.Connect() is not { } connected) return null;
-            var shim = new ShimConnection(ShimChannel.Over(connected), KillShim, options.Node) { Pid = socket.Shim.Pid, Listens = true };
-            if (await shim.OpenAsync(options.AttachTimeout, clock) is not null) return shim;
+            var shim = new ShimConnection(ShimChannel.Over(connected), KillShim, options.Node, clock) { Pid = socket.Shim.Pid, Listens = true };
+            if (await shim.OpenAsync(options.AttachTimeout) is not null) return shim;
             if (shim.IsDead) return null;
             warn($"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost.");
             await shim.Detach();
             KillShim();
-            File.Delete(socket.Path);
+            socket.Remove();
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
         {

@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
-using Dcron.Runners.Platform;
 using Microsoft.Win32.SafeHandles;
 
-namespace Dcron.Runners.Crontabs;
+namespace Dcron.Runners.Platform;
 
 /// <summary>The result of stat(2). .NET exposes neither owner, inode nor link count.</summary>
 /// <param name="Modified">Since 1970, in nanoseconds. So is <paramref name="Changed"/>.</param>

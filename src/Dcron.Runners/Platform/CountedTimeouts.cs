@@ -1,0 +1,21 @@
+namespace Dcron.Runners.Platform;
+
+/// <summary>Timeouts that count timer ticks. A pause of the process or the machine costs one tick, so the awaited work still gets its time.</summary>
+internal static class CountedTimeouts
+{
+    private const int Ticks = 20;
+
+    /// <summary>Completes when the task has ended in any way, or the time is up.</summary>
+    public static async Task WaitCountedAsync(this Task task, TimeSpan timeout, TimeProvider clock)
+    {
+        if (task.IsCompleted) return;
+        var (left, expired) = (Ticks, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        using var timer = clock.CreateTimer(_ => Count(), null, timeout / Ticks, timeout / Ticks);
+        await Task.WhenAny(task, expired.Task);
+
+        void Count()
+        {
+            if (Interlocked.Decrement(ref left) == 0) expired.SetResult();
+        }
+    }
+}

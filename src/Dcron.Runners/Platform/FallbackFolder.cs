@@ -1,0 +1,122 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>
+/// A private directory on a memory file system that stands in for <paramref name="folder"/> while its disk is full or read-only. It survives
+/// a restart of the node, but not a reboot. It is created on demand, and only the owner of the folder's lock uses it. Thread-safe.
+/// </summary>
+public sealed class FallbackFolder(string folder)
+{
+    private const string SharedMemory = "/dev/shm";
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly Lock Gate = new();
+
+    private readonly string prefix = $"dcron-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(folder))), 0, 8)}-";
+    private string? found;
+    private bool hasSearched;
+
+    /// <summary>The directory that contains it. Other users may write there.</summary>
+    public string Parent { get; init; } = Directory.Exists(SharedMemory) ? SharedMemory : Path.GetTempPath();
+
+    /// <summary>Null: it has not been needed since the boot.</summary>
+    public string? Find()
+    {
+        lock (Gate)
+        {
+            if (!hasSearched || (found is not null && !IsOwn(found))) (found, hasSearched) = (Search(), true);
+            return found;
+        }
+    }
+
+    /// <exception cref="IOException"/>
+    public string Open()
+    {
+        lock (Gate)
+        {
+            if ((found = Find() ?? Search()) is not null) return found;
+            // Another user could occupy a predictable name.
+            var path = Path.Join(Parent, prefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
+            PrivateFile.CreateFolder(path);
+            return found = path;
+        }
+    }
+
+    /// <summary>The latest version of a file of the folder: the path itself, or its copy here.</summary>
+    public string Latest(string path) =>
+        CopyOf(path) is { } copy && File.Exists(copy) && File.GetLastWriteTimeUtc(copy) >= File.GetLastWriteTimeUtc(path) ? copy : path;
+
+    /// <summary>Writes a file of the folder, or else a copy here.</summary>
+    /// <param name="write">Replaces the file at the given path.</param>
+    /// <returns>Why the copy was needed; null: it was not.</returns>
+    /// <exception cref="IOException">Neither could be written.</exception>
+    public string? Write(string path, Action<string> write)
+    {
+        try
+        {
+            write(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            WriteCopy(path, write, e);
+            return e.Message;
+        }
+
+        if (CopyOf(path) is { } copy) File.Delete(copy);
+        return null;
+    }
+
+    /// <summary>Whether a file can be created in the directory, which is created if necessary.</summary>
+    public static bool IsWritable(string directory)
+    {
+        try
+        {
+            PrivateFile.CreateFolder(directory);
+            File.OpenHandle(Path.Join(directory, "probe"), FileMode.Create, FileAccess.Write, FileShare.ReadWrite, FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Takes the exclusive lock of a file, also on a read-only disk if the file exists.</summary>
+    /// <exception cref="IOException">Another process holds it, or it cannot be created.</exception>
+    public static FileStream TakeLock(string path)
+    {
+        try
+        {
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.None);
+        }
+    }
+
+    private void WriteCopy(string path, Action<string> write, Exception cause)
+    {
+        try
+        {
+            write(Path.Join(Open(), Path.GetFileName(path)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // An outdated copy must not pass for the latest version.
+            if (CopyOf(path) is { } copy) File.Delete(copy);
+            throw new IOException($"{cause.Message.TrimEnd('.')}. A copy in {Parent} failed too: {e.Message}", cause);
+        }
+    }
+
+    private string? CopyOf(string path) => Find() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
+
+    private string? Search() => Directory.Exists(Parent)
+        ? Directory.EnumerateDirectories(Parent, prefix + "*", new EnumerationOptions { IgnoreInaccessible = true }).FirstOrDefault(IsOwn)
+        : null;
+
+    private static bool IsOwn(string path) =>
+        FileStatus.Of(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnly } status && status.Owner == LibC.geteuid();
+}
