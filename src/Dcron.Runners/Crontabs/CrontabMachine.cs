@@ -22,6 +22,8 @@ internal sealed record CrontabMachine
     /// <summary>When process 1 started. Containers share their host's boot id, but each start has a new process 1.</summary>
     public long ContainerStart { get; init; } = ProcessStat.Of(1)?.Started ?? 0;
 
+    public Func<string, FallbackFolder> FallbackFor { get; init; } = folder => new(folder);
+
     /// <summary>On a node that is not root, its own user has the same power over it.</summary>
     public bool CountsAsRoot(uint uid) => uid == 0 || uid == NodeUid;
 

@@ -11,47 +11,45 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 {
     private const int MaxProblems = 100;
 
-    /// <summary>A file that keeps changing delays the first result no longer than this.</summary>
-    private static readonly TimeSpan FirstResultTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>A file that keeps changing delays the first result by this many scans. They are counted, because one may take long at boot.</summary>
+    private const int MaxScansWithoutResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
-    private readonly WatcherStateFile stateFile = new(stateFolder);
+    private readonly HashSet<string> cronRoots = [];
     private WatcherState state = new("", 0, []);
     private MachineZone? zone;
     private CronLock? cron;
-    private long? startedAt;
+    private long scans;
     private bool hasCheckedMarker;
     private List<string> lastProblems = [];
     private WatchedCrontabs? last;
 
     internal CrontabMachine Machine { get; init; } = new();
 
+    private WatcherStateFile StateFile => field ??= new(stateFolder, Machine.FallbackFor(stateFolder));
+
     public WatchedCrontabs? Scan()
     {
-        var isFirstScan = startedAt is null;
-        if (isFirstScan) state = stateFile.Load();
-        startedAt ??= clock.GetTimestamp();
+        var isFirstScan = scans++ == 0;
+        if (isFirstScan) state = StateFile.Load();
         zone ??= new MachineZone(Machine, clock);
         zone.Refresh();
 
-        var (listed, listErrors) = (new HashSet<string>(), new List<string>());
+        var (listed, listErrors) = (new HashSet<string>(), new Dictionary<string, string>());
         if (settings.File is { } single) Discover(single, PathKind.Standalone, listed, listErrors);
         foreach (var path in settings.System) Discover(path, PathKind.System, listed, listErrors);
         if (settings.Spool is { } spool) Discover(spool, PathKind.Spool, listed, listErrors);
         cron?.Refresh();
 
-        var hasChanged = last is null;
-        foreach (var (path, file) in files.ToList())
-        {
-            hasChanged |= file.Refresh(zone.Id, isFirstScan);
-            if (file.IsGone && !listed.Contains(path)) files.Remove(path);
-        }
+        var hasChanged = RefreshFiles(zone.Id, isFirstScan) || last is null;
+        foreach (var path in files.Keys.Where(path => files[path].IsGone && !listed.Contains(path)).ToList()) files.Remove(path);
 
-        if (last is null && !files.Values.All(file => file.HasResult) && clock.GetElapsedTime(startedAt.Value) < FirstResultTimeout) return null;
-        var booted = ClaimReboot();
-        if (hasChanged || stateFile.SaveProblem is not null) Save();
+        if (last is null && !files.Values.All(file => file.HasResult) && scans <= MaxScansWithoutResult) return null;
+        hasChanged |= ClaimReboot(listErrors.Keys);
+        var booted = TakeBooted(listErrors.Keys);
+        if (hasChanged || booted.Count > 0 || StateFile.SaveProblem is not null) Save();
 
-        var problems = ProblemsWith(listErrors);
+        var problems = ProblemsWith(listErrors.Values);
         var cronHasRun = cron?.TakeCronHasRun() == true;
         if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems)) return null;
         lastProblems = problems;
@@ -65,10 +63,21 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before) => now.CronHasRun || !now.RebootLines.IsEmpty
         || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems) || !now.Inactive.SequenceEqual(before.Inactive);
 
-    private void Discover(string root, PathKind kind, HashSet<string> listed, List<string> errors)
+    private bool RefreshFiles(string? zoneId, bool isFirstScan)
+    {
+        var changed = files.Values.Where(file => file.Refresh(zoneId, isFirstScan)).ToList();
+        if (changed.Count == 0) return false;
+        // A missing file is normally awaited. If its lines have appeared in another one, it was renamed, and both would run meanwhile.
+        var appeared = changed.SelectMany(file => file.Added).Select(line => RenamedLines.CommandOf(line.Job)).ToHashSet();
+        foreach (var file in files.Values.Where(file => file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.CommandOf(line.Job)))))
+            file.AcceptVanishing();
+        return true;
+    }
+
+    private void Discover(string root, PathKind kind, HashSet<string> listed, Dictionary<string, string> errors)
     {
         // Stored files are tracked even if their directory is unreadable, so that their jobs are not deleted.
-        var paths = last is null ? state.Files.Keys.Where(path => path == root || Path.GetDirectoryName(path) == root).ToList() : [];
+        var paths = last is null ? state.Files.Keys.Where(path => IsIn(root, path)).ToList() : [];
         bool? isCronPath = null;
         try
         {
@@ -81,10 +90,10 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            errors.Add($"{root}: cannot list the crontabs, so new files have no effect: {e.Message}");
+            errors[root] = $"{root}: cannot list the crontabs, so new files have no effect: {e.Message}";
         }
 
-        if (isCronPath == true) cron ??= new CronLock(Machine);
+        if (isCronPath == true && cronRoots.Add(root)) cron ??= new CronLock(Machine);
         listed.UnionWith(paths);
         foreach (var path in paths.Where(path => !files.ContainsKey(path)))
         {
@@ -92,6 +101,9 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             files[path] = new TrackedCrontab(Describe(path, kind), memory, Machine, clock) { IsCronPath = isCronPath == true };
         }
     }
+
+    private static bool IsIn(string root, string path) =>
+        Path.TrimEndingDirectorySeparator(root) is var trimmed && (path == trimmed || Path.GetDirectoryName(path) == trimmed);
 
     private static bool IsCrontabName(string name, PathKind kind) =>
         kind == PathKind.System ? CrontabReader.IsCronFileName(name) : name[0] != '.' && !name.Any(char.IsControl);
@@ -114,8 +126,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     // A container may keep its file at /etc/crontab without having a writable /run.
     private bool MayRun(TrackedCrontab file) => !file.IsCronPath || cron!.IsHeld || (file.File.IsStandalone && !cron.IsCronRunning);
 
-    /// <summary>The files whose <c>@reboot</c> lines start now.</summary>
-    private HashSet<string> ClaimReboot()
+    /// <summary>Once per boot, notes the paths whose <c>@reboot</c> lines are due. False: nothing was claimed.</summary>
+    private bool ClaimReboot(IEnumerable<string> unlisted)
     {
         var (forCron, forOthers, forStandalone) = (false, false, false);
         if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot());
@@ -124,22 +136,45 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             var boot = Machine.Boot(clock);
             forOthers = !BootId.AreSame(boot, state.Boot);
             forStandalone = forOthers || state.ContainerStart != Machine.ContainerStart;
+            if (forOthers) state.AwaitedAtBoot.Clear();
             state = state with { Boot = boot, ContainerStart = Machine.ContainerStart };
         }
 
-        return [.. files.Values.Where(file => file.File.IsStandalone ? forStandalone : file.IsCronPath ? forCron : forOthers).Select(file => file.File.Path)];
+        if (!(forCron || forStandalone)) return false;
+        state.AwaitedAtBoot.UnionWith(files.Keys.Where(path => IsClaimed(path, files[path].IsCronPath)));
+        state.AwaitedAtBoot.UnionWith(unlisted.Where(root => IsClaimed(root, cronRoots.Contains(root))).Select(Path.TrimEndingDirectorySeparator));
+        return true;
+
+        bool IsClaimed(string path, bool isCronPath) => path == settings.File ? forStandalone : isCronPath ? forCron : forOthers;
+    }
+
+    /// <summary>The files whose <c>@reboot</c> lines start now.</summary>
+    private HashSet<string> TakeBooted(IReadOnlyCollection<string> unlisted)
+    {
+        var awaited = state.AwaitedAtBoot;
+        foreach (var path in awaited.Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsIn(root, path))).ToList())
+        {
+            awaited.Remove(path);
+            awaited.UnionWith(files.Keys.Where(file => IsIn(path, file)));
+        }
+
+        // Until its directory can be listed, a file would be awaited a second time.
+        var booted = awaited.Where(path => files.GetValueOrDefault(path) is { IsRead: true } file && MayRun(file))
+            .Where(path => !awaited.Contains(Path.GetDirectoryName(path)!)).ToHashSet();
+        awaited.ExceptWith(booted);
+        return booted;
     }
 
     private void Save()
     {
         state = state with { Files = files.Where(file => file.Value.Memory.WasValid).ToDictionary(file => file.Key, file => file.Value.Memory) };
-        stateFile.Save(state);
+        StateFile.Save(state);
     }
 
-    private List<string> ProblemsWith(List<string> listErrors)
+    private List<string> ProblemsWith(IEnumerable<string> listErrors)
     {
         var lockProblem = cron is { IsCronRunning: true } || !files.Values.All(MayRun) ? cron?.Problem : null;
-        string?[] general = [lockProblem, cron?.MarkerProblem, zone?.Problem, stateFile.LoadProblem, stateFile.SaveProblem];
+        string?[] general = [lockProblem, cron?.MarkerProblem, zone?.Problem, StateFile.LoadProblem, StateFile.SaveProblem];
         return [.. general.OfType<string>(), .. listErrors, .. RootsFirst().SelectMany(file => file.Problems)];
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 using Dcron.Core.Crontabs;
 
 namespace Dcron.Runners.Crontabs;
@@ -30,6 +29,12 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public ImmutableArray<WatchedLine> Lines { get; private set; } = [];
 
+    /// <summary>The lines of the last reading that the one before did not have.</summary>
+    public IReadOnlyList<WatchedLine> Added { get; private set; } = [];
+
+    /// <summary>False while its lines are unknown, because the file is unreadable or refused, or an account that it needs is missing.</summary>
+    public bool IsRead { get; private set; }
+
     public required bool IsCronPath { get; init; }
 
     public IEnumerable<string> Problems => readError is null ? problems : problems.Prepend(readError);
@@ -37,6 +42,15 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
     public bool HasResult => accepted is not null || readError is not null;
 
     public bool IsGone => accepted is { Entry: null } && pending is null && readError is null;
+
+    /// <summary>It is missing or empty, and its lines are kept in case a writer is replacing it.</summary>
+    public bool IsVanishing => pending is { Content: [], LooksUnfinished: true };
+
+    public void AcceptVanishing()
+    {
+        (accepted, pending) = (pending, null);
+        Read(accepted!);
+    }
 
     /// <param name="isFirstScan">An old file is then taken without a second look.</param>
     /// <returns>Whether its lines or its memory may have changed.</returns>
@@ -52,7 +66,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
             accepted = snapshot;
             return true;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or RegexMatchTimeoutException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             readError = $"{File.Path}: cannot read the file, so changes to it have no effect: {e.Message}";
             return false;
@@ -77,9 +91,11 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
     private void Read(CrontabSnapshot snapshot)
     {
         lookups.Clear();
+        (IsRead, Added) = (false, []);
         if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
         {
             (Lines, Memory, problems) = ([], WatchedMemory.None, File.IsStandalone ? [$"{File.Path}: the file does not exist"] : []);
+            IsRead = true;
             return;
         }
 
@@ -104,7 +120,8 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
         }
 
         var reading = CrontabReader.ReadWatched(snapshot.Content, File, Memory, user => Lookup(user) is not null);
-        (Lines, Memory) = (reading.Lines, reading.Memory);
+        Added = [.. reading.Lines.ExceptBy(Lines.Select(line => line.Job.Name), line => line.Job.Name)];
+        (Lines, Memory, IsRead) = (reading.Lines, reading.Memory, !(reading.IsIgnored && lookups.ContainsValue(null)));
         problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(note => $"{File.Path}:{note.Line}: {note.Message}")];
         if (reading.IsIgnored) problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
         if (reading.Notes.Length > MaxProblems) problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");

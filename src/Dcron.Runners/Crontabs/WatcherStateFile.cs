@@ -7,10 +7,14 @@ namespace Dcron.Runners.Crontabs;
 
 /// <param name="Boot">The boot in which <c>@reboot</c> lines last started.</param>
 /// <param name="Files">By path.</param>
-internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedMemory> Files);
+internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedMemory> Files)
+{
+    /// <summary>Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read yet.</summary>
+    public HashSet<string> AwaitedAtBoot { get; set; } = [];
+}
 
 /// <summary>Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and retried.</summary>
-internal sealed class WatcherStateFile(string folder)
+internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
 {
     private readonly string path = Path.Join(folder, "files.json");
     private string? stored;
@@ -23,10 +27,11 @@ internal sealed class WatcherStateFile(string folder)
     {
         try
         {
-            if (File.Exists(path))
+            if (fallback.Latest(path) is var latest && File.Exists(latest))
             {
-                stored = File.ReadAllText(path);
-                var state = JsonSerializer.Deserialize(stored, WatcherStateJson.Default.WatcherState);
+                var text = File.ReadAllText(latest);
+                stored = latest == path ? text : null;
+                var state = JsonSerializer.Deserialize(text, WatcherStateJson.Default.WatcherState);
                 return state is not null && state.Files.Values.All(IsValid) ? state : throw new JsonException("It has an invalid entry.");
             }
         }
@@ -43,9 +48,15 @@ internal sealed class WatcherStateFile(string folder)
         try
         {
             var text = JsonSerializer.Serialize(state, WatcherStateJson.Default.WatcherState);
-            PrivateFile.CreateFolder(folder);
-            if (text != stored) PrivateFile.Write(path, text);
-            (stored, SaveProblem) = (text, null);
+            if (text == stored) return;
+            stored = null;
+            var cause = fallback.Write(path, to =>
+            {
+                if (to == path) PrivateFile.CreateFolder(folder);
+                PrivateFile.Write(to, text);
+            });
+            if (cause is null) (stored, SaveProblem) = (text, null);
+            else SaveProblem = $"{path}: cannot write the file. Crontabs still run, but a reboot may rename edited lines. {cause}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

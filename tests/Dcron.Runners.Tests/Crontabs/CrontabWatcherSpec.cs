@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
@@ -67,16 +68,65 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void A_file_that_keeps_changing_delays_the_first_result_by_three_seconds()
+    public void A_file_that_keeps_changing_delays_the_first_result_by_three_scans_however_slow_they_are()
     {
         machine.Write(Alice, "@daily a\n");
         for (var i = 0; i < 4; i++)
         {
+            machine.Clock.Advance(TimeSpan.FromMinutes(1));
             File.SetLastWriteTimeUtc(machine.Write(Jobs, $"@daily root b{i}\n"), machine.Clock.GetUtcNow().AddSeconds(1).UtcDateTime);
             Assert.Equal(i < 3, machine.Scan() is null);
         }
 
         Assert.Equal("a", machine.Commands);
+    }
+
+    [Theory]
+    [InlineData("@daily root a\n", "a")]
+    [InlineData("# dcron: once\n@hourly root a\n", "a")]
+    [InlineData("@daily root b\n", "a, b")]
+    public void A_missing_file_is_awaited_unless_its_lines_appear_in_another(string other, string commands)
+    {
+        var path = machine.Write(Jobs, "@daily root a\n");
+        var name = machine.Start().Lines[0].Job.Name;
+        File.Delete(path);
+        machine.Write("etc/cron.d/other", other);
+
+        Assert.Null(machine.Scan());
+        machine.Scan();
+
+        Assert.Equal(commands, machine.Commands);
+        Assert.NotEqual(name, machine.Last.Lines[^1].Job.Name);
+    }
+
+    [Theory]
+    [InlineData("mv app away && ln -s app app", "rm app && mv away app")]
+    [InlineData("mv app/jobs away && ln -s jobs app/jobs", "mv away app/jobs")]
+    [InlineData("chmod 666 app/jobs", "chmod 644 app/jobs")]
+    public async Task Reboot_lines_start_once_when_their_file_is_first_read_even_after_a_restart(string accident, string repair)
+    {
+        machine.Write("app/jobs", "@reboot root vpn\n");
+        await ShellAsync(accident);
+        Assert.Empty(machine.Start().RebootLines);
+        Assert.Empty(machine.Start().RebootLines);
+
+        await ShellAsync(repair);
+
+        Assert.Single(RebootLinesOfNextScans());
+        Assert.Empty(machine.Start().RebootLines);
+    }
+
+    [Fact]
+    public void Reboot_lines_wait_for_their_account()
+    {
+        machine.Write(Alice, "@reboot a\n");
+        machine.Write(Jobs, "@reboot alice b\n");
+        machine.Accounts.Remove("alice", out var uid);
+        Assert.Empty(machine.Start().RebootLines);
+
+        machine.Accounts["alice"] = uid;
+
+        Assert.Equal(2, RebootLinesOfNextScans().Count);
     }
 
     [Fact]
@@ -198,6 +248,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Write("app/jobs", "@reboot root clean\n");
         Assert.Single(machine.Start().RebootLines);
         machine.AssertProblem("cannot write");
+        Assert.Empty(machine.Start().RebootLines);
 
         File.Delete(obstacle);
 
@@ -217,6 +268,8 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.AssertProblem("is replaced");
         Assert.Empty(machine.Start().Problems);
     }
+
+    private List<JobId> RebootLinesOfNextScans() => [.. Enumerable.Range(0, 6).SelectMany(_ => machine.Scan()?.RebootLines ?? [])];
 
     private async Task ShellAsync(string command) => Assert.Equal(
         RunEnd.Succeeded(0), await Runs.EndOf(new ShellRunner(), Runs.Of(new ShellWork { Command = command, WorkingDirectory = machine.At("") })));

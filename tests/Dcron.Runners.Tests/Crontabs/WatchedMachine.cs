@@ -22,6 +22,7 @@ internal sealed class WatchedMachine : IDisposable
         Settings = new() { System = [At("etc/crontab"), At("etc/cron.d"), At("app")], Spool = At("var/spool/cron/crontabs") };
         Accounts = new() { ["root"] = 0, ["alice"] = LibC.geteuid() + 1 };
         Facts = new() { Root = root, ZoneVariable = null, FindUid = Accounts.GetValueOrDefault, Boot = _ => "first" };
+        Facts = Facts with { FallbackFor = folder => new(folder) { Parent = At("run") } };
     }
 
     public FakeTimeProvider Clock { get; } = new();

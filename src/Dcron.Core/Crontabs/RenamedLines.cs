@@ -1,0 +1,26 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>Recognizes a line that has become another job, because its file was renamed, or its <c>name</c> or <c>once</c> directive changed.</summary>
+public static class RenamedLines
+{
+    public static (string? User, string? Command) CommandOf(JobDefinition line) => (((ShellWork)line.Work).User, ((ShellWork)line.Work).Command);
+
+    /// <summary>The earlier job of each added line that has one. Unchanged lines pair first, in the order of their files.</summary>
+    public static Dictionary<JobId, JobId> Match(IEnumerable<JobDefinition> removed, IEnumerable<JobDefinition> added)
+    {
+        var (earlier, before, after) = (new Dictionary<JobId, JobId>(), removed.OrderBy(line => line.Crontab!.Line).ToList(), added.ToList());
+        Pair(line => line.Crontab!.Digest);
+        Pair(CommandOf);
+        return earlier;
+
+        void Pair<TKey>(Func<JobDefinition, TKey> by)
+        {
+            var free = before.ExceptBy(earlier.Values, line => line.Name).ToLookup(by);
+            foreach (var equal in after.Where(line => !earlier.ContainsKey(line.Name)).ToLookup(by))
+                foreach (var (line, old) in equal.Zip(free[equal.Key])) earlier[line.Name] = old.Name;
+        }
+    }
+}
