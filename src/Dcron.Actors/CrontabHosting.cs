@@ -29,15 +29,15 @@ public static class CrontabHosting
             .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
             .WithActors((system, registry) =>
             {
-                var store = OpenStore(folder, system.Log);
+                var own = InFolder(settings, folder);
+                var store = OpenStore(folder, own.Fallback!, system.Log);
                 system.RegisterOnTermination(store.Dispose);
                 var self = new Incarnation(Random.Shared.NextInt64(1, long.MaxValue));
                 var node = new NodeInfo(settings.NodeName, self, ImmutableSortedDictionary<string, string>.Empty);
                 var boot = BootId.Current(clock, new BootClock());
                 crontabs.Planner = system.ActorOf(Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)), "planner");
                 // Its work never moves to another node, so it needs neither a fence nor a short lease.
-                var own = InFolder(settings, folder) with { IsOnlyScheduler = true, Warrant = TimeSpan.FromDays(1) };
-                StartExecutor(system, own, self, crontabs, clock);
+                StartExecutor(system, own with { IsOnlyScheduler = true, Warrant = TimeSpan.FromDays(1) }, self, crontabs, clock);
                 _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
             });
 
@@ -50,18 +50,20 @@ public static class CrontabHosting
         LocalStore.Try(() =>
         {
             using var ownership = LocalStore.Own(folder);
-            released = Shims.ReleaseAll(InFolder(settings, folder).ShimFolder!);
+            var own = InFolder(settings, folder);
+            released = new[] { own.Fallback!.Find(), own.ShimFolder }.OfType<string>().Sum(Shims.ReleaseAll);
         });
         return released > 0;
     }
 
-    private static DcronSettings InFolder(DcronSettings settings, string folder) => settings with { StartsFile = Path.Combine(folder, "local.starts") };
+    private static DcronSettings InFolder(DcronSettings settings, string folder) =>
+        settings with { StartsFile = Path.Combine(folder, "local.starts"), Fallback = new FallbackFolder(folder) };
 
-    private static LocalStore OpenStore(string folder, ILoggingAdapter log)
+    private static LocalStore OpenStore(string folder, FallbackFolder fallback, ILoggingAdapter log)
     {
         try
         {
-            return new LocalStore(folder, text => log.Warning("{0}", text));
+            return new LocalStore(folder, fallback, text => log.Warning("{0}", text));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

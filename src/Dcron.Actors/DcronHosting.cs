@@ -157,7 +157,7 @@ public static class DcronHosting
         ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock, NodeCrontabs? crontabs)
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
-        using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log);
+        using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log, fallback: settings.Fallback);
         var rules = RulesOf(RunnerSettings.Read(system.Settings.Config));
         var connectors = peers.AreLocal ? [] : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
         var runners = RunnerSet.All(rules, connectors, settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock));
@@ -175,7 +175,10 @@ public static class DcronHosting
     // Before the executor exists, which must have adopted everything when a scheduler asks for its ledger.
     private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation incarnation, TimeProvider clock)
     {
-        var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.Adopts);
+        var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.Adopts)
+        {
+            Fallback = settings.Fallback,
+        };
         var shims = new Shims(options, clock, new BootClock(), text => system.Log.Warning("{0}", text));
         shims.OpenAsync().GetAwaiter().GetResult();
         system.RegisterOnTermination(() => shims.DetachAsync().Wait(DetachWithin));

@@ -28,10 +28,18 @@ internal sealed class LocalOutbox
     public LocalOutbox(string folder, Action<string> warn, long bound = DefaultBound)
     {
         (this.folder, this.warn, this.bound) = (folder, warn, bound);
-        PrivateFile.CreateFolder(folder);
+        if (LocalStore.Try(() => PrivateFile.CreateFolder(folder)) is not null) return;
         foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))
             if (long.TryParse(file.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
                 Enqueue(new Entry(last = number) { Bytes = (int)file.Length });
+    }
+
+    public bool HasUnwritten => entries.Any(entry => entry.Unwritten is not null);
+
+    public void MoveTo(LocalOutbox other, bool onlyUnwritten = false)
+    {
+        foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.Unwritten is not null)) other.Add(Read(entry));
+        if (!onlyUnwritten) RemoveThrough(last);
     }
 
     public void Add(LocalResults results)

@@ -24,9 +24,16 @@ internal sealed class LocalPlanner
     private readonly Partition partition;
     private readonly Dictionary<JobId, DateTimeOffset> lastEnds = [];
     private readonly string boot;
-    private readonly bool hasRebooted;
-    private ImmutableArray<JobDefinition> onceLines = [];
+    private readonly string savedBoot;
+
+    // The scheduler's orders say nothing of these, so their inherited pauses stay.
+    private readonly HashSet<JobId> undeclared = [];
+    private ImmutableArray<DeclaredLine> onceLines;
+
+    // The open attempts of an outdated state. The start ledger may be outdated too, so it cannot prove that they never started.
+    private List<AttemptId> inDoubt = [];
     private bool hasLines;
+    private bool isStopping;
 
     /// <param name="saved">Null: all lines begin now.</param>
     public LocalPlanner(DcronSettings settings, LocalState? saved, string boot, DateTimeOffset clock, ILoggingAdapter log)
@@ -34,17 +41,19 @@ internal sealed class LocalPlanner
         var own = settings with
         {
             ArmAhead = TimeSpan.Zero,
-            NoNodeGrace = 2 * MisfirePolicy.Threshold,
+            // The executor always comes. An @reboot line waits for it, however slow the boot is, and even if the clock is first set meanwhile.
+            NoNodeGrace = TimeSpan.FromDays(100 * 365),
             DoubtGrace = TimeSpan.Zero,
             Limits = SlotLimits.None,
             Runaway = RunawayLimits.Off,
             TakesLinks = false,
         };
-        (this.boot, hasRebooted, Duplicates) = (boot, saved is not null && saved.Boot != boot, saved?.Duplicates ?? []);
+        (this.boot, savedBoot, Duplicates, onceLines) = (boot, saved?.Boot ?? boot, saved?.Duplicates ?? [], saved?.OnceLines ?? []);
         Now = Instants.Later(clock, saved?.Cursor ?? clock);
         partition = new Partition(own, log);
         partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { Deleted = saved?.Removed ?? [] });
         partition.TakeOver(Now);
+        if (savedBoot == LocalState.Outdated) inDoubt = [.. saved!.Jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Select(one => one.Id)];
     }
 
     /// <summary>The time of the last round. It stands still while the clock is behind it.</summary>
@@ -58,7 +67,12 @@ internal sealed class LocalPlanner
 
     public ImmutableArray<DuplicateLine> Duplicates { get; private set; }
 
-    public LocalState State => new(Now, boot, partition.Jobs.Snapshot(), Duplicates, partition.Deleted.Snapshot(Now).RemoveAll(job => job.Pause is null));
+    public LocalState State => new(
+        Now, inDoubt.Count > 0 ? LocalState.Outdated : boot, partition.Jobs.Snapshot(), Duplicates,
+        partition.Deleted.Snapshot(Now).RemoveAll(job => job.Pause is null))
+    {
+        OnceLines = onceLines,
+    };
 
     public ImmutableArray<JobId> Paused => [.. partition.Jobs.All.Where(job => job is { Pause: not null, Revoking: false }).Select(job => job.Name)];
 
@@ -72,24 +86,29 @@ internal sealed class LocalPlanner
         partition.Quarantine.Jobs.Select(id => $"The job {id} cannot be planned because of an internal error. See the node's log");
 
     /// <param name="reportedSince">No result that is still to be reported is older.</param>
-    public ImmutableArray<DeclaredLine> Declare(DateTimeOffset reportedSince) =>
-    [
-        .. partition.Jobs.All.Where(job => !job.Deleted).Select(job =>
-            new DeclaredLine(AsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)), job.Pause)),
-        .. onceLines.Select(job => new DeclaredLine(job, Now)),
-    ];
+    public ImmutableArray<DeclaredLine> Declare(DateTimeOffset reportedSince)
+    {
+        undeclared.Clear();
+        return
+        [
+            .. partition.Jobs.All.Where(job => !job.Deleted).Select(job =>
+                new DeclaredLine(AsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)), job.Pause)),
+            .. onceLines.ExceptBy(Inactive.Select(line => line.Job), line => line.Job.Name),
+        ];
+    }
 
     /// <summary>Call it about once a second. The first call must have the lines, which may have changed while the node was down.</summary>
     /// <param name="messages">Scans, the scheduler's orders, and what the local executor's link tells a partition.</param>
     public LocalRound Decide(IReadOnlyList<object> messages, DateTimeOffset clock)
     {
-        var (jump, duplicates, isFirst) = (clock - Now, Duplicates, !hasLines);
+        var (jump, duplicates, once, isFirst) = (clock - Now, Duplicates, onceLines, !hasLines);
         var resets = ClockResets.IsAhead(Now, clock) && messages.Any(message => message is CrontabOrders { ResetsClock: true });
         Now = resets ? clock : Instants.Later(Now, clock);
         IsClockSetBack = ClockResets.IsAhead(Now, clock);
         var round = new PartitionRound(partition, Now);
         if (resets) Rewind(round);
         if (!isFirst && jump > MisfirePolicy.Threshold) ApplyToAll(round, decision => CatchUp(decision, jump));
+        isStopping |= messages.Any(message => message is NodeLeaving);
         foreach (var message in messages)
         {
             switch (message)
@@ -102,8 +121,11 @@ internal sealed class LocalPlanner
         }
 
         round.TakeDoubts();
-        round.TakeDue(partition.Queue.TakeDue(Now));
-        return new LocalRound(round, TakeResults(round), HasChanged: isFirst || resets || round.Events.Count > 0 || !duplicates.SequenceEqual(Duplicates));
+        var due = partition.Queue.TakeDue(Now);
+        if (!isStopping) round.TakeDue(due);
+        else foreach (var id in due) round.Apply(id, decision => Planning.Plan(decision, "its node was stopping"));
+        var hasChanged = isFirst || resets || round.Events.Count > 0 || !duplicates.SequenceEqual(Duplicates) || !once.SequenceEqual(onceLines);
+        return new LocalRound(round, TakeResults(round), hasChanged);
     }
 
     // To this partition they are ordinary jobs. Only the scheduler must not plan them.
@@ -121,27 +143,49 @@ internal sealed class LocalPlanner
         if (!hasLines) ApplyToAll(round, decision => SettleDowntime(decision, scan.CronHasRun));
         hasLines = true;
         var lines = scan.Lines.Select(line => line.Declared).ToLookup(job => job.IsLocal);
-        (onceLines, Inactive) = ([.. lines[false]], scan.Inactive);
+        var inherited = InheritedPauses([.. lines[true], .. lines[false]], scan.Inactive);
+        var known = onceLines.ToDictionary(line => line.Job.Name);
+        Inactive = scan.Inactive;
+        onceLines =
+        [
+            .. lines[false].Select(job => known.TryGetValue(job.Name, out var line)
+                ? line with { Job = job }
+                : new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name))),
+            .. onceLines.IntersectBy(Inactive.Select(line => line.Job), line => line.Job.Name),
+        ];
+        undeclared.UnionWith(inherited.Keys);
         var gone = partition.Jobs.All.Select(job => job.Name).Except(lines[true].Select(job => job.Name))
             .Except(scan.Inactive.Select(line => line.Job)).ToList();
         foreach (var id in lastEnds.Keys.Where(id => partition.Jobs.Find(id) is null)) lastEnds.Remove(id);
         foreach (var id in gone) round.Remove(id);
-        foreach (var job in lines[true]) round.Define(AsLocal(job, false), Now);
+        foreach (var job in lines[true]) round.Define(AsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
         foreach (var id in scan.RebootLines) round.RunAtStart(id);
+    }
+
+    /// <summary>The pauses of the lines that have just become other jobs, by their new names.</summary>
+    private Dictionary<JobId, Pause> InheritedPauses(List<JobDefinition> lines, ImmutableArray<InactiveLine> inactive)
+    {
+        var before = partition.Jobs.All.Where(job => !job.Deleted).Select(job => new DeclaredLine(job.Definition, Now, job.Pause))
+            .Concat(onceLines).ToDictionary(line => line.Job.Name);
+        var removed = before.Keys.Except(lines.Select(job => job.Name)).Except(inactive.Select(line => line.Job)).Select(id => before[id].Job);
+        return RenamedLines.Match(removed, lines.Where(job => !before.ContainsKey(job.Name)))
+            .Where(pair => before[pair.Value].Pause is not null).ToDictionary(pair => pair.Key, pair => before[pair.Value].Pause!);
     }
 
     private void SettleDowntime(Decision decision, bool cronHasRun)
     {
         if (cronHasRun) LocalJobs.SkipOverdue(decision, "cron was in charge of this line");
-        else if (hasRebooted) LocalJobs.SkipOverdue(decision, NodeWasDown);
+        else if (savedBoot == LocalState.Outdated) LocalJobs.SkipUnrecorded(decision);
+        else if (savedBoot != boot) LocalJobs.SkipOverdue(decision, NodeWasDown);
         else Planning.Plan(decision, NodeWasDown);
     }
 
     private void Take(PartitionRound round, CrontabOrders orders)
     {
         var pauses = orders.Pauses.DistinctBy(line => line.Job).ToDictionary(line => line.Job, line => line.Pause);
-        foreach (var job in partition.Jobs.All.Where(job => job.Pause is not null || pauses.ContainsKey(job.Name)).ToList())
+        foreach (var job in partition.Jobs.All.Where(job => (job.Pause is not null && !undeclared.Contains(job.Name)) || pauses.ContainsKey(job.Name)).ToList())
             round.Apply(job.Name, decision => LocalJobs.Follow(decision, pauses.GetValueOrDefault(job.Name)));
+        onceLines = [.. onceLines.Select(line => undeclared.Contains(line.Job.Name) ? line : line with { Pause = pauses.GetValueOrDefault(line.Job.Name) })];
         // The scheduler repeats them, so they can wait for the executor.
         foreach (var wanted in orders.Executions.Where(wanted => wanted.KillReason is not null || partition.Nodes.Eligible.Count > 0))
             round.Apply(wanted.Id.Job, decision => LocalJobs.Follow(decision, wanted));
@@ -151,6 +195,9 @@ internal sealed class LocalPlanner
     // An earlier process that the executor does not answer for ran before a reboot. Nobody knows what it started, whatever the clock says now.
     private void Take(PartitionRound round, NodeReady ready)
     {
+        foreach (var id in inDoubt.Except(ready.Entries.Select(entry => entry.Id)))
+            round.Apply(id.Execution.Job, decision => LocalJobs.EndUnrecorded(decision, id));
+        inDoubt = [];
         round.Take(ready);
         var earlier = partition.Jobs.Placements.Select(placed => placed.On).Except(ready.Predecessors.Add(ready.Node.Incarnation)).ToList();
         foreach (var process in earlier) round.Take(NodeGone.WithoutWord(process));

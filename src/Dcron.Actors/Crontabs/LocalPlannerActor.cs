@@ -138,7 +138,7 @@ internal sealed class LocalPlannerActor : UntypedActor
             yield return $"The clock was set back, so no line runs before {Instants.Text(planner.Now)}. {MissReason.ClockSetBack.Remedy("").TrimEnd('.')}";
         if (diskProblem is not null) yield return diskProblem;
         if (sync.FailingSince is { } since && now - since > Minute)
-            yield return $"Plain lines run, but no result has been recorded since {Instants.Text(since)}. Check the scheduler and its store";
+            yield return $"No result of a plain line has been recorded since {Instants.Text(since)}. Check the scheduler and its store";
     }
 
     /// <param name="Session">Null: no report is due.</param>

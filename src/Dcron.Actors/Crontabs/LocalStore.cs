@@ -6,24 +6,38 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>The local planner's files. A failing disk never stops the lines, because one of them may be the cleanup that frees it. Thread-safe.</summary>
+/// <summary>
+/// The local planner's files. A failing disk never stops the lines, because one of them may be the cleanup that frees it. The state then
+/// passes to the next process through the <see cref="FallbackFolder"/>. Thread-safe.
+/// </summary>
 internal sealed class LocalStore : IDisposable
 {
+    private const string OutboxName = "outbox";
+
+    /// <summary>A container has 64 MiB of shared memory by default.</summary>
+    private const long MaxResultsInFallback = 16L * 1024 * 1024;
+
     private readonly Lock gate = new();
     private readonly FileStream ownership;
+    private readonly FallbackFolder fallback;
+    private readonly Action<string> warn;
     private readonly LocalOutbox outbox;
     private LocalState? state;
     private string? problem;
 
     /// <exception cref="IOException">Another process of this node is running, or the directory cannot be created.</exception>
-    public LocalStore(string folder, Action<string> warn)
+    public LocalStore(string folder, FallbackFolder fallback, Action<string> warn)
     {
-        StateFile = Path.Combine(folder, "state");
+        (StateFile, this.fallback, this.warn) = (Path.Combine(folder, "state"), fallback, warn);
         PrivateFile.CreateFolder(folder);
         ownership = Own(folder);
-        outbox = new LocalOutbox(Path.Combine(folder, "outbox"), warn);
-        if (File.Exists(StateFile) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(StateFile))) is { } cause)
-            warn($"Cannot read {StateFile}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
+        outbox = new LocalOutbox(Path.Combine(folder, OutboxName), warn);
+        if (fallback.Find() is { } kept) new LocalOutbox(Path.Combine(kept, OutboxName), warn).MoveTo(outbox);
+        var file = fallback.Latest(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedFile;
+        if (File.Exists(file) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause)
+            warn($"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
+        // The copy is gone, as in a new container. On a read-only disk, the last process could not even rename the file.
+        if (state is not null && (file == OutdatedFile || (file == StateFile && !ownership.CanWrite))) state = state with { Boot = LocalState.Outdated };
     }
 
     public string StateFile { get; }
@@ -34,8 +48,10 @@ internal sealed class LocalStore : IDisposable
         get { lock (gate) return state; }
     }
 
+    private string OutdatedFile => StateFile + ".outdated";
+
     /// <exception cref="IOException">Another process of this node is running.</exception>
-    public static FileStream Own(string folder) => new(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    public static FileStream Own(string folder) => FallbackFolder.TakeLock(Path.Combine(folder, "lock"));
 
     /// <summary>Runs a file operation. Returns why it failed; null: it succeeded.</summary>
     public static string? Try(Action operation)
@@ -64,15 +80,32 @@ internal sealed class LocalStore : IDisposable
         }
     }
 
-    public void Dispose() => ownership.Dispose();
+    public void Dispose()
+    {
+        lock (gate)
+        {
+            if (outbox.HasUnwritten) Try(() => outbox.MoveTo(new(Path.Combine(fallback.Open(), OutboxName), warn, MaxResultsInFallback), onlyUnwritten: true));
+            ownership.Dispose();
+        }
+    }
 
-    // An outdated file would let the next process repeat a due time. Without one, it begins at its own start.
     private void Save(LocalState next)
     {
-        problem = null;
-        if (Try(() => PrivateFile.Write(StateFile, LocalFiles.Encode(next))) is not { } cause) return;
-        Try(() => File.Delete(StateFile));
-        problem = $"Cannot write {StateFile}. Lines still run, but a restart would lose pauses and unreported results. Free or repair the disk: {cause}";
+        var (bytes, cause) = (LocalFiles.Encode(next), (string?)null);
+        var failure = Try(() => cause = fallback.Write(StateFile, path => PrivateFile.Write(path, bytes)));
+        if ((failure ?? cause) is null)
+        {
+            problem = null;
+            Try(() => File.Delete(OutdatedFile));
+            return;
+        }
+
+        // Under its own name, an outdated file would let a process without the copy repeat a due time. A rename needs no free space.
+        if (File.Exists(StateFile) && Try(() => File.Move(StateFile, OutdatedFile, overwrite: true)) is not null) Try(() => File.Delete(StateFile));
+        var effect = failure is null ? "Lines still run, but a reboot would lose new pauses and unreported results"
+            : File.Exists(StateFile) ? "Lines may not start"
+            : "Lines still run, but a restart would lose new pauses and unreported results";
+        problem = $"Cannot write {StateFile}. {effect}. Free or repair the disk: {failure ?? cause}";
     }
 }
 

@@ -81,6 +81,7 @@ internal sealed partial class ExecutorActor
         {
             if (command.Process is { } process) starts.Began(attempt.Id, process.Pid);
             if (attempt.Exclusive) unconfirmedExclusive.Add(attempt.Id);
+            NoteRunningLine(attempt);
             running.Adopt(attempt, command);
         }
         else

@@ -29,12 +29,20 @@ internal sealed partial class ExecutorActor
 
     private void TellPlanner(object message) => Relayed?.Planner.Tell(message, ActorRefs.NoSender);
 
+    private void NoteRunningLine(ArmedAttempt attempt)
+    {
+        if (attempt.LineDigest is { } digest) crontabs?.Running[attempt.Id] = digest;
+    }
+
+    private void ForgetRunningLine(AttemptId id) => crontabs?.Running.TryRemove(id, out _);
+
     private void StartLine(ArmedAttempt ordered, DateTimeOffset at)
     {
         var why = StoredReason.Declined(settings.NodeName);
         if (crontabs?.Resolve(ordered, out why) is { } line)
         {
             var attempt = ordered with { Work = line.Job.Work, Labels = line.Job.Labels, CopyOutput = line.Job.CopyOutput, Timeout = line.Job.Timeout };
+            NoteRunningLine(attempt);
             running.Start(attempt, HandoverOf(attempt, at), line.Launch);
             NoteRuns(attempt, at);
             return;

@@ -10,6 +10,10 @@ internal sealed partial class ExecutorActor
 {
     private static readonly TimeSpan GiveBackWithin = TimeSpan.FromSeconds(3);
 
+    /// <summary>The end of a drain in which no plain line starts. A restart still catches up on that long a gap.</summary>
+    private static readonly TimeSpan LinesStopFor = TimeSpan.FromSeconds(30);
+
+    private PendingDrain? pendingDrain;
     private IActorRef? drainedTo;
     private bool isUnheard;
     private bool leavesCommands;
@@ -20,10 +24,26 @@ internal sealed partial class ExecutorActor
 
     private bool IsLeftToSuccessor(AttemptId id) => leavesCommands && runners.Shims!.IsAdoptable(id);
 
-    private void OnDrain(StopWork stop)
+    // No other node runs plain lines, so one long run must not stop them all for a long drain timeout.
+    private void OnStop(StopWork stop)
     {
-        (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
         leavesCommands = stop != StopWork.Instance && MayLeaveCommands;
+        List<AttemptId> awaited = peers.AreLocal && settings.DrainTimeout > LinesStopFor
+            ? [.. ledger.Entries().Select(entry => entry.Id).Where(id => ledger.IsRunning(id) && !IsLeftToSuccessor(id))]
+            : [];
+        if (awaited.Count == 0)
+        {
+            Drain(stop, Sender);
+            return;
+        }
+
+        pendingDrain = new PendingDrain(stop, Sender, awaited, clock.GetTimestamp());
+        log.Info("Waiting for {0} running crontab lines to finish. Lines continue to start meanwhile.", awaited.Count);
+    }
+
+    private void Drain(StopWork stop, IActorRef asker)
+    {
+        (pendingDrain, drainedTo, isUnheard) = (null, asker, stop == StopWork.Unheard);
         giveUpArmedAt = clock.Now() + GiveBackWithin;
         var left = LeftToSuccessor;
         var others = ledger.Running - left;
@@ -43,12 +63,21 @@ internal sealed partial class ExecutorActor
 
     private void ReportDrained()
     {
+        if (pendingDrain is { } pending && IsDue(pending))
+        {
+            Drain(pending.Stop, pending.Asker);
+            return;
+        }
+
         if (drainedTo is null || ledger.Running > LeftToSuccessor) return;
         // The scheduler takes back what is armed; where there is none, nobody will.
         if (!isUnheard && !((ledger.Armed == 0 || clock.Now() >= giveUpArmedAt) && AreResultsSettled())) return;
         LeaveCommands();
         drainedTo.Tell(WorkStopped.Instance);
     }
+
+    private bool IsDue(PendingDrain drain) =>
+        !drain.Awaited.Exists(ledger.IsRunning) || clock.GetElapsedTime(drain.Since) >= settings.DrainTimeout - LinesStopFor;
 
     private bool AreResultsSettled() => ledger.Running == 0 ? ledger.IsQuiet : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
 
@@ -79,4 +108,6 @@ internal sealed partial class ExecutorActor
         reports.FlushSettled();
         _ = runners.Shims!.DetachAsync();
     }
+
+    private sealed record PendingDrain(StopWork Stop, IActorRef Asker, List<AttemptId> Awaited, long Since);
 }

@@ -120,6 +120,7 @@ internal sealed partial class ExecutorActor
     private void OnEnded(WorkEnded ended)
     {
         running.Forget(ended.Attempt.Id);
+        ForgetRunningLine(ended.Attempt.Id);
         Book(ended, ledger.StartedAt(ended.Attempt.Id));
         // There is room again.
         StartDue();

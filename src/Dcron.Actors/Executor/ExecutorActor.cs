@@ -61,7 +61,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         (this.settings, this.self, this.peers, this.runners, this.clock, this.traces) = (settings, self, peers, runners, clock, traces);
         lookedAt = lastStart = clock.Now();
         var actor = Self;
-        starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log);
+        starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log, fallback: settings.Fallback);
         reports = new ExecutorReports(ledger, starts, runners.Shims, self, log);
         running = new RunningWork(
             runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began)
@@ -91,6 +91,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         if (crontabs is null) meters.Dispose();
         Relayed?.Session = null;
         running.CutOffAll(except: IsLeftToSuccessor);
+        foreach (var id in crontabs?.Running.Keys.Where(ledger.IsRunning) ?? []) ForgetRunningLine(id);
         orphans.Dispose();
         reports.FlushSettled();
         starts.Dispose();
@@ -111,7 +112,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case Hello m: OnHello(m); break;
             case CrontabReport m: scheduler.Tell(m); break;
             case CrontabOrders m when m.To == self && m.Term == ledger.Term: TellPlanner(m); break;
-            case StopWork m: OnDrain(m); break;
+            case StopWork m: OnStop(m); break;
             case AskStopTime: TellStopTime(); break;
             case EndAll: EndAllWork(); break;
             case KillAll: KillAllWork(); break;

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
@@ -40,6 +41,9 @@ public sealed class NodeCrontabs : IDisposable
 
     internal ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; } = [];
 
+    /// <summary>The digests of the lines that run in either half.</summary>
+    internal ConcurrentDictionary<AttemptId, string> Running { get; } = [];
+
     internal ExecutorMeters Meters { get; } = new();
 
     public void Dispose() => Meters.Dispose();
@@ -58,9 +62,15 @@ public sealed class NodeCrontabs : IDisposable
         var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
         whySkipped = line is null || line.Job.Crontab!.Digest != attempt.LineDigest ? StoredReason.Declined(node)
             : duplicate is not null ? StoredReason.Duplicate(duplicate.Of)
+            : RunningUnderEarlierName(attempt) is { } earlier ? StoredReason.Overlap(earlier)
             : "";
         return whySkipped.Length == 0 ? line : null;
     }
+
+    // The overlap policy knows only the attempts of one job, and a renamed line is another job.
+    private ExecutionId? RunningUnderEarlierName(ArmedAttempt attempt) => attempt.Overlap == OverlapPolicy.Allow ? null
+        : Running.Where(run => run.Value == attempt.LineDigest && !lines.ContainsKey(run.Key.Execution.Job))
+            .Select(run => (ExecutionId?)run.Key.Execution).FirstOrDefault();
 }
 
 /// <param name="Relay">Passes a <see cref="CrontabReport"/> on to the scheduler.</param>

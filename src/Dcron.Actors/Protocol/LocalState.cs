@@ -9,4 +9,11 @@ namespace Dcron.Actors.Protocol;
 /// <param name="Boot">The machine's boot ID.</param>
 /// <param name="Removed">Removed lines that were paused, in case they return.</param>
 internal sealed record LocalState(
-    DateTimeOffset Cursor, string Boot, ImmutableArray<JobState> Jobs, ImmutableArray<DuplicateLine> Duplicates, ImmutableArray<DeletedJob> Removed);
+    DateTimeOffset Cursor, string Boot, ImmutableArray<JobState> Jobs, ImmutableArray<DuplicateLine> Duplicates, ImmutableArray<DeletedJob> Removed)
+{
+    /// <summary>In place of <see cref="Boot"/>: lines may have run since this state was saved.</summary>
+    public const string Outdated = "outdated";
+
+    /// <summary>With their pauses, which a line keeps when it becomes another job.</summary>
+    public ImmutableArray<DeclaredLine> OnceLines { get; init; } = [];
+}

@@ -4,6 +4,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;
 
@@ -35,6 +36,9 @@ public sealed record DcronSettings
 
     /// <summary>Where shims wait for the node's next process; null: nowhere, since no data folder is set.</summary>
     public string? ShimFolder => StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
+
+    /// <summary>Takes the start ledger and the shim's socket while their disk fails; null: nothing does.</summary>
+    public FallbackFolder? Fallback { get; init; }
 
     /// <summary>Commands outlive this process, and the scheduler is to await them.</summary>
     public bool Adopts => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;

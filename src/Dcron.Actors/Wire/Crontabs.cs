@@ -38,13 +38,18 @@ internal static partial class WireMapper
         new(results.Runs.Read(ToCore), results.Skips.Read(ToCore), results.Records.Read(ToCore));
 
     public static LocalState ToCore(this Proto.LocalState state) =>
-        new(Instant(state.Cursor), state.Boot, state.Jobs.Read(ToCore), state.Duplicates.Read(ToCore), state.Removed.Read(ToCore));
+        new(Instant(state.Cursor), state.Boot, state.Jobs.Read(ToCore), state.Duplicates.Read(ToCore), state.Removed.Read(ToCore))
+        {
+            OnceLines = state.OnceLines.Read(ToCore),
+        };
 
     private static CrontabDeclaration ToCore(Proto.CrontabDeclaration declared) =>
-        new(declared.Host, declared.Lines.Read(line => new DeclaredLine(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore())))
+        new(declared.Host, declared.Lines.Read(ToCore))
         {
             Inactive = declared.Inactive.Read(line => new InactiveLine(Job(line.Job), line.Cause)),
         };
+
+    private static DeclaredLine ToCore(Proto.DeclaredLine line) => new(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore());
 
     private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(Job(line.Job), Job(line.Of));
 

@@ -34,7 +34,7 @@ public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine
 }
 
 /// <param name="Since">The node reports no earlier due time.</param>
-/// <param name="Pause">Its pause on the node. A new mirror inherits it, so that an empty store resumes nothing.</param>
+/// <param name="Pause">Its pause on the node. A new job inherits it, so that neither an empty store nor a renamed file resumes anything.</param>
 public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null);
 
 /// <summary>Scheduler to executor: the answer to the <see cref="CrontabReport"/> with this number.</summary>
@@ -46,7 +46,7 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
     /// <summary>The results are durable, and the node may drop them.</summary>
     public bool IsRecorded { get; init; }
 
-    /// <summary>All paused plain lines. The others are resumed.</summary>
+    /// <summary>All paused plain lines, and the once lines with a pause of their own. The others are resumed.</summary>
     public ImmutableArray<LinePause> Pauses { get; init; } = [];
 
     /// <summary>Manual runs to start, and executions to kill.</summary>

@@ -61,6 +61,8 @@ public static class StoredReason
     /// <summary>For a once line, which another node may still run.</summary>
     public static string DeclinedAsInactive(string node, string cause) => DeclinedPrefix + Inactive(node, cause);
 
+    public static string Overlap(ExecutionId open) => $"overlap: {open} was still open";
+
     public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
 
     /// <param name="by">Empty: not known.</param>

@@ -18,6 +18,20 @@ public static class LocalJobs
             Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
     }
 
+    /// <summary>The saved state may be outdated, so an earlier process may have started any due time up to now.</summary>
+    public static void SkipUnrecorded(Decision decision)
+    {
+        if (decision.State is { Pause: null, Deleted: false } job)
+            Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]), unintended: true);
+    }
+
+    /// <summary>The same for an attempt that was open in that state.</summary>
+    public static void EndUnrecorded(Decision decision, AttemptId id)
+    {
+        if (decision.State?.Definition.Crontab is { Nodes: [var node] })
+            Results.Finish(decision, id, new AttemptResult(Outcome.Lost, null, StoredReason.Unrecorded(node), null, decision.Now));
+    }
+
     /// <summary>The clock has jumped forward, or the machine was suspended. As in cron, a line with fixed times catches up once.</summary>
     public static void CatchUp(Decision decision, TimeSpan jump, string cause)
     {

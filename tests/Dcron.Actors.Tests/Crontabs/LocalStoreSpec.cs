@@ -1,9 +1,11 @@
+using System.Runtime.Versioning;
 using Dcron.Actors.Crontabs;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Crontabs;
 
@@ -14,6 +16,8 @@ public sealed class LocalStoreSpec : IDisposable
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-local-").FullName;
     private readonly List<string> warnings = [];
+
+    private string Memory => Path.Combine(folder, "memory");
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
@@ -33,21 +37,36 @@ public sealed class LocalStoreSpec : IDisposable
     }
 
     [Fact]
-    public void A_state_that_cannot_be_written_is_removed_and_results_wait_in_memory()
+    public void On_a_failing_disk_the_state_and_the_results_reach_the_next_process_through_memory()
     {
-        using var store = Open();
-        store.Commit(State, [], 0, readsHead: false);
-        var obstacle = Directory.CreateDirectory(store.StateFile + ".new");
-        Directory.Delete(Path.Combine(folder, "outbox"));
+        SaveOnFailingDisk();
 
-        var failed = store.Commit(State with { Cursor = Noon.AddHours(1) }, [Result(1)], 0, readsHead: true);
+        using var next = Open();
 
-        Assert.StartsWith($"Cannot write {store.StateFile}", failed.Problem);
-        Assert.False(File.Exists(store.StateFile));
-        Assert.Equal([1], Numbers(failed.Head!));
-        obstacle.Delete();
-        Assert.Null(store.Commit(null, [], 0, readsHead: false).Problem);
-        Assert.True(File.Exists(store.StateFile));
+        Assert.Equal((Noon.AddHours(1), "boot"), (next.State!.Cursor, next.State.Boot));
+        Directory.Delete(next.StateFile + ".new");
+        var repaired = next.Commit(next.State, [], 0, readsHead: true);
+        Assert.Equal([1], Numbers(repaired.Head!));
+        Assert.Null(repaired.Problem);
+        Assert.Empty(Directory.GetFiles(Memory, "*", SearchOption.AllDirectories));
+        Assert.Equal([next.StateFile], Directory.GetFiles(folder, "state*"));
+    }
+
+    [Theory]
+    [InlineData("emptied")]
+    [InlineData("unusable")]
+    [InlineData("open to others")]
+    [UnsupportedOSPlatform("windows")]
+    public void Without_the_copy_in_memory_the_last_state_on_disk_is_marked_as_outdated(string memory)
+    {
+        if (memory == "unusable") File.WriteAllText(Memory, "");
+        SaveOnFailingDisk();
+        if (memory == "emptied") Directory.Delete(Memory, recursive: true);
+        if (memory == "open to others") File.SetUnixFileMode(Assert.Single(Directory.GetDirectories(Memory)), (UnixFileMode)0b111_111_111);
+
+        using var next = Open();
+
+        Assert.Equal((Noon, LocalState.Outdated), (next.State!.Cursor, next.State.Boot));
     }
 
     [Fact]
@@ -91,6 +110,22 @@ public sealed class LocalStoreSpec : IDisposable
         Assert.Equal((false, true), (first.IsAll, outbox.ReadHead().IsAll));
     }
 
+    private void SaveOnFailingDisk()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
+        using var store = Open();
+        store.Commit(State, [], 0, readsHead: false);
+        Directory.CreateDirectory(store.StateFile + ".new");
+        Directory.Delete(Path.Combine(folder, "outbox"));
+
+        var failed = store.Commit(State with { Cursor = Noon.AddHours(1) }, [Result(1)], 0, readsHead: true);
+
+        Assert.StartsWith($"Cannot write {store.StateFile}. Lines still run", failed.Problem);
+        Assert.Equal([1], Numbers(failed.Head!));
+        // Release 0.3.0 would trust it.
+        Assert.False(File.Exists(store.StateFile));
+    }
+
     private static IEnumerable<int> Numbers(OutboxHead head) => head.Results.Records.Select(record => record.Id.Number);
 
     private static LocalResults Result(int number, int outputBytes = 1)
@@ -99,5 +134,5 @@ public sealed class LocalStoreSpec : IDisposable
         return new([], [], [new AttemptRecord(id, Trigger.Schedule, 1, result, new string('x', outputBytes), 0, HistoryPolicy.Default)]);
     }
 
-    private LocalStore Open() => new(folder, warnings.Add);
+    private LocalStore Open() => new(folder, new FallbackFolder(folder) { Parent = Memory }, warnings.Add);
 }

@@ -35,6 +35,24 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
         Assert.Equal(0, Runner.Count);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Plain_lines_start_until_the_awaited_run_ends_or_a_long_drain_is_nearly_over(bool ends)
+    {
+        (IsLocal, Settings) = (true, Settings with { DrainTimeout = TimeSpan.FromSeconds(35) });
+        var executor = await StartObeyingAsync();
+        var awaited = await RunningAsync(executor, Attempt("long", Noon));
+
+        executor.Tell(StopWork.Instance, TestActor);
+        await RunningAsync(executor, Attempt("next", Noon));
+
+        if (ends) awaited.End(RunEnd.Succeeded(0));
+        else await AdvanceAsync(executor, TimeSpan.FromSeconds(5));
+        await Scheduler.FishForMessageAsync(message => message is DrainNotice);
+        Assert.Equal(2, Runner.Count);
+    }
+
     [Fact]
     public async Task Tells_a_new_scheduler_that_it_drains()
     {

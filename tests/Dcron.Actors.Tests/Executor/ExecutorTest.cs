@@ -39,6 +39,9 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
     private protected Func<long, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
 
+    /// <summary>It is the executor of plain crontab lines.</summary>
+    private protected bool IsLocal { get; set; }
+
     /// <summary>If set, the executor has the real runners instead of <see cref="Runner"/>.</summary>
     private protected Shims? Shims { get; set; }
 
@@ -46,7 +49,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
     private protected IActorRef Start(Incarnation self)
     {
-        var (settings, peers, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref]), Clock, BootClock);
+        var (settings, peers, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref], IsLocal), Clock, BootClock);
         var runners = Shims is null ? new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles } : RunnerSet.All(NodeRules.Default, [], Shims);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
@@ -126,7 +129,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
         new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "n1", 1), at, Trigger.Schedule, 1, work ?? new ShellWork { Command = "true" },
         timeout, TimeSpan.FromSeconds(10), HistoryPolicy.Default);
 
-    private sealed record Peers(IReadOnlyList<ICanTell> DirectoryList, IReadOnlyList<ICanTell> HistoryList) : IPeers
+    private sealed record Peers(IReadOnlyList<ICanTell> DirectoryList, IReadOnlyList<ICanTell> HistoryList, bool AreLocal) : IPeers
     {
         public IReadOnlyList<ICanTell> Directories() => DirectoryList;
 

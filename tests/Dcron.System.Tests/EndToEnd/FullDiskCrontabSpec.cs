@@ -5,7 +5,14 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <summary>A node whose data directory is a small file system in a private mount namespace. One of its lines is the cleanup.</summary>
 public sealed class FullDiskCrontabSpec : IAsyncDisposable
 {
-    private const string Machine = "mkdir data && mount -t tmpfs -o size=32m full data && { cat /dev/zero >data/filler; exec \"$@\"; }";
+    private const string Machine = """
+        mkdir data && mount -t tmpfs -o size=32m full data && mount -t tmpfs memory /dev/shm || exit
+        cat /dev/zero >data/filler
+        "$@" &
+        until [ -e restart ]; do sleep 0.2; done
+        kill -USR2 $! && wait $!
+        mount -o remount,ro data && : >read-only && exec "$@"
+        """;
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-full-").FullName;
 
@@ -14,13 +21,15 @@ public sealed class FullDiskCrontabSpec : IAsyncDisposable
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
     [Fact]
-    public async Task Lines_run_after_a_start_on_a_full_disk_and_their_history_follows_the_cleanup()
+    public async Task Lines_run_on_a_full_disk_get_their_history_after_the_cleanup_and_survive_a_restart_on_a_read_only_disk()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var ports = FreePorts.Next(2);
         await File.WriteAllTextAsync($"{folder}/crontab", $"""
             MAILTO=""
             @every 2s root cd {folder}; echo $DCRON_EXECUTION_ID >>runs; echo cleaning; if [ -e gate ]; then rm -f data/filler; fi
+            # dcron: overlap=skip
+            @every 2s root echo started >>{folder}/long; exec sleep 3600
 
             """);
         await using var node = new Command(
@@ -37,6 +46,14 @@ public sealed class FullDiskCrontabSpec : IAsyncDisposable
         await Until.TrueAsync(
             "the first run is in the history",
             async () => await http.GetStringAsync($"/api/executions/{Runs[0]}/output") == "cleaning\n", () => node.Said);
+
+        await File.WriteAllTextAsync($"{folder}/restart", "");
+        await Until.TrueAsync("the disk is read-only", () => File.Exists($"{folder}/read-only"), () => node.Said);
+        var before = Runs.Length;
+        await Until.TrueAsync("the line runs again", () => Runs.Length >= before + 3, () => node.Said);
+
+        await node.SaysAsync("Commands adopted from a previous process");
+        Assert.Single(await File.ReadAllLinesAsync($"{folder}/long"));
         Assert.Distinct(Runs);
     }
 }

@@ -25,6 +25,7 @@ internal sealed class StartLedger : IDisposable
     private readonly string boot;
     private readonly ILoggingAdapter log;
     private readonly Func<string, Stream> append;
+    private readonly FallbackFolder? fallback;
     private readonly StartWriter pending = new();
 
     // Written, and not among what is held yet: that can wait until all that is due has started.
@@ -33,18 +34,21 @@ internal sealed class StartLedger : IDisposable
     private FileStream? ownership;
     private Stream? file;
     private int lines;
+    private bool isDiskFileOutdated;
 
-    private StartLedger(string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream> append) =>
-        (this.path, this.self, this.boot, this.log, this.append, held) = (path, self, boot, log, append, new StartFile(boot));
+    private StartLedger(string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream> append, FallbackFolder? fallback) =>
+        (this.path, this.self, this.boot, this.log, this.append, this.fallback, held) = (path, self, boot, log, append, fallback, new StartFile(boot));
 
     /// <summary>Reads what earlier processes left, and goes on writing.</summary>
     /// <param name="path">Null: nothing is kept, and a crash leaves doubt.</param>
     /// <param name="boot">The <see cref="BootId"/> of now.</param>
     /// <param name="append">Opens the file for what follows; null: as files are opened.</param>
+    /// <param name="fallback">Takes the file while its disk fails.</param>
     /// <exception cref="StartsUnusableException">The file cannot be written, or another process has it.</exception>
-    public static StartLedger Open(string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream>? append = null)
+    public static StartLedger Open(
+        string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream>? append = null, FallbackFolder? fallback = null)
     {
-        var ledger = new StartLedger(path, self, boot, log, append ?? Append);
+        var ledger = new StartLedger(path, self, boot, log, append ?? Append, fallback);
         if (path is not null) ledger.Open(path);
         return ledger;
     }
@@ -133,6 +137,7 @@ internal sealed class StartLedger : IDisposable
         {
             Write();
             if (file is not null && lines > CompactAfter && lines > 8 * Live.Count) Rewrite();
+            if (isDiskFileOutdated) RemoveOutdated();
         }
     }
 
@@ -152,8 +157,8 @@ internal sealed class StartLedger : IDisposable
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(at))!);
-            ownership = new FileStream(at + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            TakeOver(Read(at));
+            ownership = FallbackFolder.TakeLock(at + ".lock");
+            TakeOver(Read(fallback?.Latest(at) ?? at));
             PutInPlace();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -167,9 +172,10 @@ internal sealed class StartLedger : IDisposable
 
     private StartFile Read(string at)
     {
+        if (!File.Exists(at)) return new StartFile(boot);
         try
         {
-            using var from = new FileStream(at, FileMode.OpenOrCreate, FileAccess.Read);
+            using var from = File.OpenRead(at);
             return StartFile.Read(from, boot);
         }
         catch (FormatException e)
@@ -199,7 +205,8 @@ internal sealed class StartLedger : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            GiveUp(e);
+            if (fallback is null) GiveUp(e);
+            else Rewrite();
         }
     }
 
@@ -215,9 +222,30 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    // Only what is not settled. Written beside the old file and then put in its place, so that a crash in between leaves one of both.
     private void PutInPlace()
     {
+        if (fallback is null) WriteTo(path!);
+        else isDiskFileOutdated = fallback.Write(path!, WriteTo) is not null;
+    }
+
+    // It would deny the later starts to a process that does not find the copy, as in a new container.
+    private void RemoveOutdated()
+    {
+        try
+        {
+            File.Delete(path!);
+            isDiskFileOutdated = false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The disk is still read-only.
+        }
+    }
+
+    // Only what is not settled. Written beside the old file and then put in its place, so that a crash in between leaves one of both.
+    private void WriteTo(string target)
+    {
+        pending.Clear();
         foreach (var process in held.Processes) pending.Process(process, boot);
         foreach (var attempt in Live.Values)
         {
@@ -227,10 +255,10 @@ internal sealed class StartLedger : IDisposable
             if (attempt.Result is { } result) pending.End(attempt.Id, result);
         }
 
-        File.WriteAllBytes(path + ".new", pending.Written);
+        File.WriteAllBytes(target + ".new", pending.Written);
         file?.Dispose();
-        File.Move(path + ".new", path!, overwrite: true);
-        file = append(path!);
+        File.Move(target + ".new", target, overwrite: true);
+        file = append(target);
         pending.Clear();
         lines = 0;
     }

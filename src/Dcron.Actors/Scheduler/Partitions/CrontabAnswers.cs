@@ -11,6 +11,8 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Builds one partition's part of a node's <see cref="CrontabOrders"/>.</summary>
 internal sealed class CrontabAnswers(Partition partition, WatchingNode node, DateTimeOffset now)
 {
+    public const string DrainReason = "its node is drained";
+
     private const int MaxProblems = 20;
 
     /// <param name="holders">The nodes that hold back the storage format.</param>
@@ -34,7 +36,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
             .Concat(node.Own.Values.Select(line => VersionProblem(line.Job)).OfType<string>());
         var orders = Empty(report) with
         {
-            Pauses = [.. mirrors.Select(PauseOf).OfType<LinePause>()],
+            Pauses = [.. mirrors.Select(PauseOf).OfType<LinePause>(), .. PausesOfOnceLines()],
             Executions = [.. mirrors.SelectMany(job => job.Open).Where(open => open.KillReason is not null || Mirrors.IsRequested(open, now))],
             Duplicates = [.. duplicates.Where(one => one.Yields).Select(one => new DuplicateLine(one.Line.Name, one.Of))],
             ResetsClock = node.MustResetClock,
@@ -68,8 +70,15 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
     // A machine under maintenance still needs what it starts at boot.
     private LinePause? PauseOf(JobState job) => job.Pause is { } pause ? new(job.Name, pause)
         : partition.Nodes.IsDrained(node.Node.Incarnation) && job.Definition.Schedule is not ClusterStartSchedule
-            ? new(job.Name, new(now, "its node is drained"))
+            ? new(job.Name, new(now, DrainReason))
         : null;
+
+    // Only the node can pass them on to a renamed line, because the old and the new job may be in different partitions.
+    private IEnumerable<LinePause> PausesOfOnceLines() =>
+        from id in partition.Crontabs.JobsOf(node.Node.Name).Union(node.Own.Keys)
+        let job = partition.Jobs.Find(id)
+        where job is { Definition.Crontab.IsLocal: false, Pause.Rule: null }
+        select new LinePause(id, job.Pause!);
 
     private string? VersionProblem(JobDefinition line)
     {

@@ -45,6 +45,8 @@ internal sealed class CrontabTable(JobTable jobs)
 
     public Dictionary<string, JobDefinition> HoldersOf(JobId job) => holders[job].ToDictionary(holder => holder.Node.Name, holder => holder.Own[job].Job);
 
+    public IReadOnlyCollection<WatchingNode> NodesWith(JobId onceLine) => holders[onceLine];
+
     public IReadOnlyCollection<JobId> OrdinaryJobsLike(LineKey line)
     {
         if (ordinaryJobs is not null) return ordinaryJobs[line];

@@ -63,7 +63,7 @@ internal sealed partial class PartitionRound
     {
         var (name, latest) = (node.Node.Name, Instants.Later(now, report.Clock));
         foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
-            Define(line.Job, Instants.Earlier(line.Since, now), line.Pause);
+            Define(line.Job, Instants.Earlier(line.Since, now), OwnPause(node, line));
         // The node's clock was reset, or its state was lost.
         foreach (var id in Crontabs.JobsOf(name).Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
             Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
@@ -85,6 +85,14 @@ internal sealed partial class PartitionRound
             Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
         }
     }
+
+    // A node cannot tell a job's own pause from a drain or a rule. Those two apply to a new job anyway, and must end with their cause.
+    private Pause? OwnPause(WatchingNode node, DeclaredLine line) => line.Pause switch
+    {
+        { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
+        { } pause when context.PauseRules.For(line.Job) is { } rule && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
+        var own => own,
+    };
 
     // Only a complete report has the runs that are unfinished, and only an unchanged line has the schedule that they came from.
     private List<SkipRecord> GapsIn(WatchingNode node, CrontabReport report)
@@ -151,11 +159,20 @@ internal sealed partial class PartitionRound
             return;
         }
 
-        Define(elected, now);
+        if (current is null) Create(elected);
+        else Define(elected, now);
         // Each of them reports whether its version is the active one.
         if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
             foreach (var node in holders.Keys) AskToSync(Crontabs.Find(node));
         if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest)) Crontabs.Contested.Add(id);
+    }
+
+    // A node whose clock is slightly ahead may have run the next due time already, under the line's earlier name.
+    private void Create(JobDefinition onceLine)
+    {
+        var declared = Crontabs.NodesWith(onceLine.Name).Select(node => (Node: node, Line: node.Own[onceLine.Name])).ToList();
+        var since = declared.Select(one => one.Line.Since).Where(at => at < now + MisfirePolicy.Threshold).Append(now).Max();
+        Define(onceLine, since, declared.Select(one => OwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null));
     }
 
     /// <summary>Creates or updates the job of a line. A line that returns gets its pause back.</summary>
@@ -164,7 +181,7 @@ internal sealed partial class PartitionRound
         var job = partition.Jobs.Find(line.Name);
         if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line))) return;
         var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, now);
-        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed is null ? onNode : trashed.Pause };
+        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause ?? onNode };
         Decide(line.Name, before => JobDecisions.Decide(before, put, context with { Now = at }));
     }
 
@@ -200,6 +217,10 @@ internal sealed partial class PartitionRound
         {
             if (e is JobEvent.Paused or JobEvent.Resumed or JobEvent.ExecutionKilled or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual })
                 AskToSync(Crontabs.Find(source.Nodes[0]));
+        }
+        else if (job?.Definition.Crontab is not null && e is JobEvent.Paused or JobEvent.Resumed)
+        {
+            foreach (var node in Crontabs.NodesWith(e.Job)) AskToSync(node);
         }
         else if (e is JobEvent.Put or JobEvent.Deleted or JobEvent.Paused or JobEvent.Resumed)
         {

@@ -7,6 +7,7 @@ using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Executor.Starts;
 
@@ -159,6 +160,32 @@ public sealed class StartLedgerSpec : IDisposable
         Assert.False(ledger.Starting([Due("b")]));
         Assert.False(ledger.MayStart);
         Assert.False(ledger.Starting([Due("c")]));
+    }
+
+    [Fact]
+    public void Moves_to_its_fallback_with_every_start_when_the_disk_fails_and_returns_after_the_repair()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
+        var (disk, fallback) = (new MemoryStream(), new FallbackFolder(folder) { Parent = folder });
+        using (var ledger = StartLedger.Open(File, First, "boot", NoLogger.Instance, to => to == File ? disk : new FileStream(to, FileMode.Append), fallback))
+        {
+            ledger.Starting([Due("a")]);
+            disk.Dispose();
+            Directory.CreateDirectory(File + ".new");
+
+            Assert.True(ledger.Starting([Due("b")]));
+            Assert.True(ledger.Starting([Due("c")]));
+            ledger.Flush();
+            Assert.False(System.IO.File.Exists(File));
+        }
+
+        Directory.Delete(File + ".new");
+        StartLedger.Open(File, new Incarnation(9), "boot", NoLogger.Instance, fallback: fallback).Dispose();
+
+        using var next = Reopened();
+        Assert.Equal([First, new Incarnation(9)], next.Predecessors);
+        Assert.Equal([Attempt("a"), Attempt("b"), Attempt("c")], next.Unsettled);
+        Assert.Empty(Directory.GetFiles(fallback.Open()));
     }
 
     [Fact]

@@ -1,0 +1,83 @@
+using Akka.Event;
+using Dcron.Actors.Crontabs;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Tests.Simulation;
+using Dcron.Actors.Tests.Simulation.Crontabs;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Tests.Crontabs;
+
+/// <summary>Every due time of a plain line between two processes of its node runs once, or has a skip that says why not.</summary>
+public sealed class LocalDowntimeSpec : IDisposable
+{
+    private static readonly Line Tick = new("tick", "*/10 * * * * *");
+
+    private readonly CrontabWorld world = new();
+
+    private IEnumerable<string> Reasons => world.Events.OfType<JobEvent.DueTimesSkipped>().Select(skip => skip.Reason).Distinct();
+
+    public void Dispose() => world.Dispose();
+
+    [Fact]
+    public void An_outdated_state_repeats_nothing()
+    {
+        var a = world.Add("a", Tick);
+        world.Run(10.25);
+        var outdated = a.Saved! with { Boot = LocalState.Outdated };
+        Assert.Single(Assert.Single(outdated.Jobs).Open);
+        world.Run(15);
+        a.Crash();
+        world.Run(10);
+        a.Saved = outdated;
+        a.Start();
+        world.Run(10);
+
+        Assert.Equal([10, 20, 40], world.Seconds(Tick.IdOn("a")));
+        Assert.Equal(["node a has no record of this due time; it may have run"], Reasons);
+    }
+
+    [Fact]
+    public void An_outdated_state_keeps_a_command_that_is_still_running()
+    {
+        var a = world.Add("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
+        world.Run(15);
+        a.Crash();
+        a.Saved = a.Saved! with { Boot = LocalState.Outdated };
+        a.Start();
+        world.Run(20);
+
+        Assert.Equal(Assert.Single(world.Starts).Id.Execution, Assert.Single(world.Job(Tick.IdOn("a"))!.Open).Id);
+    }
+
+    [Fact]
+    public void A_reboot_line_waits_for_the_executor_however_long_that_takes()
+    {
+        var vpn = new Line("vpn", "@reboot").On("a");
+        var planner = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", world.Now, NoLogger.Instance);
+        planner.Decide([new WatchedCrontabs([vpn], []) { RebootLines = [vpn.Job.Name] }], world.Now);
+
+        planner.Decide([], world.Now.AddYears(1));
+
+        Assert.Equal(vpn.Job.Name, Assert.Single(planner.Unfinished).Job);
+    }
+
+    [Fact]
+    public void The_last_minute_of_a_long_drain_runs_after_the_restart_and_the_rest_is_skipped()
+    {
+        var a = world.Add("a", Tick);
+        world.Run(10.25);
+        var executor = Assert.Single(Assert.Single(a.Saved!.Jobs).Open).Attempts[0].On;
+        world.Run(5);
+        a.Tell(new NodeLeaving(executor));
+        world.Run(80);
+        a.Crash();
+        a.Start();
+        world.Run(3);
+
+        Assert.Equal([10, 40, 50, 60, 70, 80, 90], world.Seconds(Tick.IdOn("a")));
+        Assert.Equal(["misfire: its node was stopping; the policy is skip"], Reasons);
+    }
+}

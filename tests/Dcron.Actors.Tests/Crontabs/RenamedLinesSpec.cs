@@ -1,0 +1,112 @@
+using Dcron.Actors.Executor;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Tests.Simulation;
+using Dcron.Actors.Tests.Simulation.Crontabs;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Tests.Crontabs;
+
+/// <summary>A line becomes another job when its file is renamed, or its name or <c>once</c> changes.</summary>
+public sealed class RenamedLinesSpec : IDisposable
+{
+    private readonly CrontabWorld world = new();
+
+    public static MatrixTheoryData<bool, bool, string> Changes => new([false, true], [false, true], ["running", "answer in flight", "offline", "stopped"]);
+
+    public void Dispose() => world.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    public void A_pause_passes_to_the_new_job_and_can_be_lifted_there(bool wasOnce, bool isOnce, string node)
+    {
+        var (before, after) = Lines(wasOnce, isOnce);
+        var a = world.Add("a", before);
+        world.Run(2);
+        world.Ask(new JobCommand.Pause(before.IdOn("a"), "audit"));
+        world.Run(2);
+
+        if (node == "offline") a.SetOnline(false);
+        if (node == "stopped") a.Crash();
+        if (node == "answer in flight") a.Write(before);
+        world.Run(0.25);
+        a.Write(after);
+        a.Start();
+        world.Run(12);
+        a.SetOnline(true);
+        world.Run(12);
+
+        Assert.Empty(world.Starts);
+        Assert.Equal("audit", world.Job(after.IdOn("a"))!.Pause?.Reason);
+        world.Ask(new JobCommand.Resume(after.IdOn("a")));
+        world.Run(10);
+        Assert.Equal([30], world.Seconds(after.IdOn("a")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_drain_or_a_pause_of_all_jobs_does_not_become_the_new_jobs_own(bool isDrain)
+    {
+        var (before, after) = Lines(wasOnce: false, isOnce: false);
+        var a = world.Add("a", before);
+        var paused = PauseRules.None.With(new PauseRule(null, "upgrade", "ada", world.Now, null));
+        var drained = Drains.None.With(new Drain("a", "", "", world.Now));
+        world.Run(2);
+        world.Scheduler.Tell(isDrain ? drained : new FollowPauses(paused, new Mailbox("pauses", _ => { })));
+        world.Run(2);
+        a.Write(after);
+        world.Run(10);
+
+        world.Scheduler.Tell(isDrain ? Drains.None : new FollowPauses(new PauseRules(paused.Version + 1, []), new Mailbox("pauses", _ => { })));
+        world.Run(10);
+
+        Assert.Equal([20], world.Seconds(after.IdOn("a")));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_due_time_that_has_just_run_is_not_repeated_even_if_the_nodes_clock_is_ahead(bool wasOnce, bool isOnce)
+    {
+        var (before, after) = Lines(wasOnce, isOnce);
+        var a = world.Add("a", before);
+        a.ClockError = TimeSpan.FromSeconds(2);
+        world.Run(8.25);
+        a.Write(after);
+        world.Run(15);
+
+        Assert.Equal([10], world.Seconds(before.IdOn("a")));
+        Assert.Equal([20], world.Seconds(after.IdOn("a")));
+    }
+
+    [Theory]
+    [InlineData(OverlapPolicy.Skip, false, true)]
+    [InlineData(OverlapPolicy.Allow, false, false)]
+    [InlineData(OverlapPolicy.Skip, true, false)]
+    public void A_run_under_the_old_name_counts_for_the_overlap_policy(OverlapPolicy overlap, bool oldLineRemains, bool isSkipped)
+    {
+        var old = new Line("old").On("a");
+        var renamed = old with { Job = old.Job with { Name = JobId.Of("new") } };
+        using var crontabs = new NodeCrontabs();
+        crontabs.Publish(new WatchedCrontabs(oldLineRemains ? [old, renamed] : [renamed], []));
+        var (running, digest) = (IdOf(old), old.Job.Crontab!.Digest);
+        crontabs.Running[running] = digest;
+        var attempt = new ArmedAttempt(IdOf(renamed), CrontabWorld.Origin, Trigger.Schedule, 1, old.Job.Work, null, TimeSpan.Zero, HistoryPolicy.Default);
+
+        crontabs.Resolve(attempt with { LineDigest = digest, Overlap = overlap }, out var why);
+
+        Assert.Equal(isSkipped ? $"overlap: {running.Execution} was still open" : "", why);
+
+        static AttemptId IdOf(WatchedLine line) => new(ExecutionId.Scheduled(line.Job.Name, CrontabWorld.Origin), "a", 1);
+    }
+
+    private static (Line Before, Line After) Lines(bool wasOnce, bool isOnce) =>
+        (new("old", "*/10 * * * * *") { IsOnce = wasOnce }, new(wasOnce == isOnce ? "new" : "old", "*/10 * * * * *") { IsOnce = isOnce });
+}
