@@ -226,8 +226,11 @@ public sealed class NodeDirectoryActor : UntypedActor
             else shown.Insert(place < 0 ? ~place : place, member);
         }
 
-        return [.. shown];
+        return linked.Clashes.IsEmpty ? [.. shown] : [.. shown.Select(WithClash)];
     }
+
+    private NodeView WithClash(NodeView node) =>
+        linked.Clashes.TryGetValue(node.Name, out var clash) ? node with { Problems = node.Problems.SetItem(NodeProblems.NameClash, clash) } : node;
 
     private ImmutableArray<NodeView> ShowLinked()
     {

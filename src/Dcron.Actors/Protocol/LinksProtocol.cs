@@ -14,7 +14,11 @@ internal sealed record AskLinked(string Node, object Question, bool IsPassedOn =
 
 /// <summary>Hub to the directory of its node, each second: the linked executors as it sees them.</summary>
 /// <param name="Term">The highest that it has heard of.</param>
-internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes);
+internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
+{
+    /// <summary>See <see cref="Core.Links.NameClashes.Problems"/>. The name may also be that of a member.</summary>
+    public ImmutableDictionary<string, string> Clashes { get; init; } = ImmutableDictionary<string, string>.Empty;
+}
 
 /// <summary>Keeper of the roll to its scheduler: this is durable.</summary>
 /// <param name="Ends">Of those that are gone since it last told.</param>

@@ -83,6 +83,12 @@ internal static class NodeChecks
                    select new Finding(check, "crontabs-problem", Severity.Warning, $"on {NameList.Some([.. same])}: {same.Key}", "").OfNodes([.. same]);
         }
 
+        if (check == NodeProblems.NameClash)
+        {
+            return affected.Select(node => Warning(
+                check, "name-clash", [node], name => $"a second machine uses the node name {name}, as a clone of it would", node.Problems[check]));
+        }
+
         var summary = check switch
         {
             "reload" => "the reloaded configuration is not in effect",

@@ -29,6 +29,8 @@ public static class CallRules
     public static string? RefuseTags(ImmutableSortedDictionary<string, string> tags) =>
         LinkedNode.BytesOf(tags) > MaxBytes ? TooLarge : tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl)) ? ControlCharacters : null;
 
+    public static LinkRefused NameTaken(string name) => new($"another node is already named {name}; if this persists, set dcron.node.name", IsFinal: false);
+
     /// <summary>By the roll, when it calls and whenever that changes.</summary>
     /// <param name="wasAdmitted">By this hub.</param>
     /// <param name="isThere">Whether a member, or a linked executor that is heard, has a name.</param>
@@ -40,7 +42,7 @@ public static class CallRules
         if (wasAdmitted) return new LinkRefused("it was removed from the cluster", IsFinal: true);
         // This copy of the roll may be behind: the scheduler judges.
         if (node.Ticket != 0) return null;
-        if (isThere(node.Name)) return new LinkRefused($"another node is already named {node.Name}; if this persists, set dcron.node.name", IsFinal: false);
+        if (isThere(node.Name)) return NameTaken(node.Name);
         return roll.Bytes + node.Bytes() <= ExecutorRegistry.MaxBytes ? null : new LinkRefused(
             $"the cluster is full: the names and tags of its {roll.Nodes.Count} linked executors have reached the limit of {ExecutorRegistry.MaxBytes} bytes",
             IsFinal: false);

@@ -9,6 +9,9 @@ public static class NodeProblems
 
     public const int MaxCauses = 20;
 
+    /// <summary>The key of <c>NameClashes</c>.</summary>
+    public const string NameClash = "names";
+
     // Not a line break, which Shorten removes, and not a semicolon, which problems contain.
     private const string Separator = " | ";
 

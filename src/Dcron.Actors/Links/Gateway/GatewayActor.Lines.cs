@@ -109,7 +109,11 @@ internal sealed partial class GatewayActor
     private void Judge(ExecutorSession caller)
     {
         if (caller.Line is not { } line) return;
-        if (CallRules.Refuse(caller.Call.Node, roll, caller.IsAdmitted, IsThere) is { } refusal) Refuse(line, refusal);
+        if (CallRules.Refuse(caller.Call.Node, roll, caller.IsAdmitted, IsThere) is { } refusal)
+        {
+            if (refusal == CallRules.NameTaken(caller.Call.Node.Name)) clashes.NoteRefusal(caller.Call.Node.Name, line.Peer.Host.ToString());
+            Refuse(line, refusal);
+        }
         else if (!caller.IsAdmitted && caller.Call.Term <= term && roll.Nodes.TryGetValue(caller.Call.Node.Process, out var listed))
         {
             caller.IsAdmitted = true;

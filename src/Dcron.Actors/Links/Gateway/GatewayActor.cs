@@ -40,6 +40,7 @@ internal sealed partial class GatewayActor : UntypedActor
     private readonly IBootClock boot;
     private readonly Incarnation self;
     private readonly RefusalLog refusals;
+    private readonly NameClashes clashes;
     private readonly WakeTimer everySecond;
     private readonly ITimer soon;
     private readonly EventHandler onTrust;
@@ -57,6 +58,7 @@ internal sealed partial class GatewayActor : UntypedActor
         var actor = Self;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
         refusals = new RefusalLog(log, clock);
+        clashes = new NameClashes(patience);
         everySecond = new WakeTimer(clock, actor);
         soon = clock.CreateTimer(_ => actor.Tell(new NewsDue(), ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         onTrust = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
@@ -135,6 +137,7 @@ internal sealed partial class GatewayActor : UntypedActor
             clocks.Forget(process);
         }
 
+        clashes.Tick();
         if (unanswered.Count > 0) AskWord();
         Look();
         TellDirectory();
@@ -185,7 +188,7 @@ internal sealed partial class GatewayActor : UntypedActor
             views.Add(ViewOf(node, tags ?? node.Tags));
         }
 
-        neighbours.Directory.Tell(new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]));
+        neighbours.Directory.Tell(new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]) { Clashes = clashes.Problems });
     }
 
     private NodeView ViewOf(LinkedNode node, ImmutableSortedDictionary<string, string> tags)

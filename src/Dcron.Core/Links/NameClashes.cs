@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Links;
+
+/// <summary>The names that a gateway keeps refusing because a running node has them, as after a machine was cloned. Pure.</summary>
+public sealed class NameClashes(LinkTimeouts timeouts)
+{
+    /// <summary>A refused executor calls again every second.</summary>
+    private const int OverAfterSeconds = 10;
+
+    private readonly Dictionary<string, Clash> byName = [];
+    private long seconds;
+
+    /// <summary>The problem by the node's name. The successor of a crashed process is refused too, but only until that counts as silent.</summary>
+    public ImmutableDictionary<string, string> Problems =>
+        byName.Where(one => one.Value.Last - one.Value.First > timeouts.Broken).ToImmutableDictionary(one => one.Key, one =>
+            $"The machine at {one.Value.Host} is rejected, and runs only its plain crontab lines, without history. Stop dcrond there. "
+            + "To add it as a node of its own, join it with an empty data directory and another name, or set dcron.node.name.");
+
+    public void NoteRefusal(string name, string host)
+    {
+        if (byName.TryGetValue(name, out var known)) byName[name] = known with { Host = host, Last = seconds };
+        else if (byName.Count < NodeProblems.MaxCauses) byName[name] = new Clash(host, seconds, seconds);
+    }
+
+    /// <summary>A second has passed.</summary>
+    public void Tick()
+    {
+        seconds++;
+        foreach (var (name, clash) in byName)
+            if (seconds - clash.Last > OverAfterSeconds) byName.Remove(name);
+    }
+
+    private sealed record Clash(string Host, long First, long Last);
+}
