@@ -7,6 +7,7 @@ using Dcron.Core.Membership;
 using Dcron.Storage.Copy;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;
 using Microsoft.Data.Sqlite;
@@ -25,8 +26,7 @@ public static class StoreCheck
         var warnings = await ReachAsync(config, cancel);
         await CheckNoCopyAsync(config, cancel);
         await CheckClusterAsync(config, cancel);
-        await PrepareHistoryAsync(config, cancel);
-        return warnings;
+        return await PrepareHistoryAsync(config, cancel) is { } damage ? [.. warnings, damage] : warnings;
     }
 
     /// <summary>The part of <see cref="RunAsync"/> that writes nothing to a server.</summary>
@@ -82,13 +82,19 @@ public static class StoreCheck
         }
     }
 
-    private static async Task PrepareHistoryAsync(StorageOptions config, CancellationToken cancel)
+    // Jobs do not depend on their history, so a damaged one is a warning. Its writer then reports it for as long as it lasts.
+    private static async Task<string?> PrepareHistoryAsync(StorageOptions config, CancellationToken cancel)
     {
         var history = HistoryStore.Of(config);
         await using var opened = (IAsyncDisposable)history;
         try
         {
             await history.InitializeAsync(cancel);
+            return null;
+        }
+        catch (StoreUnavailableException e) when (SqliteHistory.IsDamage(e.InnerException))
+        {
+            return e.Message;
         }
         catch (StoreUnavailableException e)
         {
@@ -136,18 +142,34 @@ public static class StoreCheck
     {
         try
         {
-            await using DbConnection connection = store.IsSqlite ? new SqliteConnection(store.ConnectionString) : new NpgsqlConnection(store.ConnectionString);
+            // Without pooling, so that the next attempt sees a file that was replaced or made writable.
+            await using DbConnection connection = store.IsSqlite
+                ? new SqliteConnection(new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString())
+                : new NpgsqlConnection(store.ConnectionString);
             await connection.OpenAsync(cancel);
             if (!store.IsSqlite) return await CheckEncodingAsync(connection, cancel);
             await PrepareSqliteAsync(connection, cancel);
             return null;
         }
+        catch (SqliteException e) when (SqliteHistory.IsDamage(e))
+        {
+            // PrepareHistoryAsync reports the history.
+            if (what == "history") return null;
+            throw new StartException(NodeExitCode.Store,
+                $"The journal cannot be opened: {FileOf(store)} is corrupt. Stop the node, and move that file away with its -wal and -shm files. "
+                + "Then copy in a backup of it and run 'dcrond store mark-restored', or start without jobs and tokens and run 'dcron backup restore'.", e);
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode is SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN)
+        {
+            throw new StartException(NodeExitCode.Store,
+                $"The {what} cannot be opened: {FileOf(store)} is not writable. Check that its file system is mounted read-write, "
+                + $"and that user '{Environment.UserName}' owns the file and its directory. {e.Message}", e);
+        }
         // SQLite calls it an I/O error when the index of its log finds no room.
         catch (SqliteException e) when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
         {
-            var file = new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
             throw new StartException(NodeExitCode.Store,
-                $"The {what} cannot be opened: the disk of {file} is full. Free up space and start the node again.", e);
+                $"The {what} cannot be opened: the disk of {FileOf(store)} is full. Free up space and start the node again.", e);
         }
         catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
         {
@@ -155,6 +177,8 @@ public static class StoreCheck
                 $"The {what} cannot be opened ({store.Provider}, {Redaction.HideInConnectionString(store.ConnectionString)}): {e.Message}", e);
         }
     }
+
+    private static string FileOf(SqlStore store) => new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
 
     // Write-ahead logging is a property of the file and stays. How far a commit is synced is one of each connection: FULL is what
     // SQLite opens with, and a power cut then loses no commit. A build of SQLite that opens with less is refused.

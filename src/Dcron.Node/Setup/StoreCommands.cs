@@ -7,6 +7,7 @@ using Dcron.Storage;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Managed;
 using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
@@ -19,7 +20,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     private readonly Option<bool> catchUp = new("--catch-up") { Description = "Apply the misfire policy to missed due times, even if they already ran" };
     private readonly Option<string[]> address = new("--address") { Description = "This machine's address, if it differs from the node's", HelpName = "HOST" };
 
-    public Command Create() => new("store", "Migrate a node's store, or maintain its managed etcd")
+    public Command Create() => new("store", "Migrate or repair a node's store, or maintain its managed etcd")
     {
         Verb(new("copy", "Copy a stopped node's data from SQLite to the store in its settings"), (config, parsed, cancel) =>
             new StoreCopy(config.Storage, Out(parsed)).RunAsync(cancel)),
@@ -34,6 +35,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 .RunAsync(parsed.GetValue(snapshot), question => Agrees(parsed, question), cancel),
             RestoreNodeFileAsync),
         Verb(new("mark-restored", "Record that this stopped node's store was restored with the database's own tools") { paused, catchUp }, MarkRestoredAsync),
+        Verb(new("reset-history", "Set a stopped node's damaged SQLite history aside. Jobs are kept"), ResetHistoryAsync),
         Verb(new("new-authority",
             "Replace the store's CA to lock out anyone who has its current keys, such as a revoked scheduler node") { yes }, (config, parsed, _) =>
             NewAuthorityAsync(ManagedEtcdSettings.Of(config.Storage).Folder, parsed)),
@@ -84,6 +86,9 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         restore.Record(config.Storage, clock.GetUtcNow());
         return Out(parsed).WriteLineAsync($"{restore.Description}\nStart {config.Name} before the other scheduler nodes.".AsMemory(), cancel);
     }
+
+    private Task ResetHistoryAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel) => Out(parsed).WriteLineAsync(
+        $"Moved the history to {SqliteFolder.SetHistoryAside(config.Storage, clock.GetUtcNow())}. Start the node to begin an empty one.".AsMemory(), cancel);
 
     private bool Agrees(ParseResult parsed, string question)
     {

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.History.Packs;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
+using Dcron.Core.Nodes;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
@@ -19,7 +21,7 @@ public static class HistoryStore
         if (!config.IsScheduler) return services;
         var history = Of(config);
         return services.AddSingleton(history).AddSingleton(s => new FormatGate(
-            history.Rows,
+            new FormatMark(history.Rows),
             () => RolesIn(Cluster.Get(s.GetRequiredService<ActorSystem>())),
             s.GetRequiredService<ILogger<FormatGate>>(),
             TimeProvider.System));
@@ -35,4 +37,22 @@ public static class HistoryStore
         { IsSqlite: true } sql => SqlExecutionStore.OnSqlite(config.DataDir, sql.HistoryMaxBytes),
         { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
     };
+
+    // Earlier releases refuse to start on a damaged history, which is all that the mark is for. Watched crontabs would otherwise wait for it.
+    private sealed class FormatMark(IFormatMark history) : IFormatMark
+    {
+        public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)
+        {
+            try
+            {
+                return await history.ReadFormatAsync(cancel);
+            }
+            catch (StoreUnavailableException e) when (SqliteHistory.IsDamage(e.InnerException))
+            {
+                return StoreFormat.V3;
+            }
+        }
+
+        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => history.RaiseFormatAsync(format, cancel);
+    }
 }

@@ -49,13 +49,41 @@ public sealed class SqliteFolder(string dataDir)
         }
         catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: Busy })
         {
-            throw new StartException(NodeExitCode.Store, $"{dataDir} is in use by a running node or another copy. Stop the node and run the copy again.", e);
+            throw new StartException(NodeExitCode.Store, $"{dataDir} is in use by a running node or another copy. Stop the node and try again.", e);
         }
+    }
+
+    /// <summary>Renames the history, so that the next start creates an empty one.</summary>
+    /// <returns>Its new path.</returns>
+    /// <exception cref="StartException">There is no such file, or the node is running.</exception>
+    public static string SetHistoryAside(StorageOptions config, DateTimeOffset now)
+    {
+        var (folder, file) = (new SqliteFolder(config.DataDir), Path.Combine(config.DataDir, SqliteHistory.FileName));
+        if (config.History is not { IsSqlite: true } || !File.Exists(file))
+            throw new StartException(NodeExitCode.Store, $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set.");
+        using var journal = folder.TryOpenAlone();
+        var target = $"{file}.{now.UtcDateTime:yyyyMMdd'T'HHmmss}";
+        // The database goes last: its log must never be left beside a new one.
+        foreach (var suffix in ((string[])["-wal", "-shm", ""]).Where(suffix => File.Exists(file + suffix))) File.Move(file + suffix, target + suffix);
+        return target;
     }
 
     public void NoteMove(string target) => StoreFolder.Write(Moved, target + "\n");
 
     private static bool IsUsedBy(StorageOptions config) => config.IsScheduler && config.Journal is { IsSqlite: true };
+
+    // No node runs on a journal that is missing or damaged.
+    private SqliteConnection? TryOpenAlone()
+    {
+        try
+        {
+            return OpenAlone();
+        }
+        catch (SqliteException)
+        {
+            return null;
+        }
+    }
 
     private SqliteConnection Open(params string[] first)
     {

@@ -33,6 +33,9 @@ internal sealed class SqliteHistory : HistoryDatabase
         connectionString = new SqliteConnectionStringBuilder { DataSource = file, Pooling = true, DefaultTimeout = 30 }.ToString();
     }
 
+    /// <summary>SQLITE_CORRUPT or SQLITE_NOTADB, of any SQLite file: neither waiting nor a restart helps.</summary>
+    public static bool IsDamage(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
+
     public override string Where => file;
 
     public override string TextType => "text";
@@ -141,8 +144,8 @@ internal sealed class SqliteHistory : HistoryDatabase
             $"cannot be opened or written by user '{Environment.UserName}'. "
                 + $"Make that user the owner of {Path.GetDirectoryName(file)} and its files, or use a different dcron.data-dir.",
         // SQLITE_NOTADB, SQLITE_CORRUPT
-        26 => "is not an SQLite database. Move the file away, or set dcron.data-dir to another directory.",
-        11 => "is corrupt. Stop the node, then restore the file from a backup or move it away (the history restarts empty; no jobs are lost).",
+        26 => "is not an SQLite database. Stop the node and run 'dcrond store reset-history', or set dcron.data-dir to another directory.",
+        11 => "is corrupt. Stop the node, then restore the file from a backup or run 'dcrond store reset-history' (no jobs are lost).",
         // SQLITE_FULL
         13 => "cannot be written: the disk is full. Free up space; writes resume automatically.",
         // SQLITE_BUSY, SQLITE_LOCKED
