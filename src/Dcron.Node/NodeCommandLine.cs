@@ -49,9 +49,10 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             return NodeFile.IsIn(dataDir) ? null : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
                 + $"with --data-dir {NodeDraft.Quoted(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";
         }
-        catch (ConfigException e)
+        catch (ConfigException)
         {
-            return e.Message;
+            // Loading the configuration reports it.
+            return null;
         }
     }
 

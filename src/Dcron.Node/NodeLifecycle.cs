@@ -1,9 +1,12 @@
 using System.Net.Sockets;
 using Akka.Actor;
+using Dcron.Actors;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Api.Ops;
+using Dcron.Application.Alerts;
+using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hosting;
@@ -14,6 +17,7 @@ using Dcron.Runners.Shell.Shim;
 using Dcron.Storage;
 using Dcron.Storage.Managed;
 using Dcron.Storage.Sql;
+using Serilog.Extensions.Logging;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
@@ -27,6 +31,12 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
 
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LastAnswers = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReportWaitAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StoreAnswersWithin = TimeSpan.FromSeconds(2);
+
+    private Lazy<OutageState> outages = null!;
+    private StandaloneHost? standalone;
+    private ProbePort? probes;
 
     /// <summary>Of the latest host.</summary>
     public IServiceProvider? Services { get; private set; }
@@ -36,11 +46,13 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         try
         {
             DataFolderFormat.Check(config.DataDir);
+            outages = new(() => new OutageState(config.Application, new SerilogLoggerFactory(log).CreateLogger<OutageState>()));
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
-            var inCluster = () => RunInClusterAsync(config, local?.Crontabs);
-            if (local is null) return await inCluster();
-            await using var stopping = stop.Register(() => local.BeginStop(isRestart()));
-            await RetryAsync(inCluster);
+            if (!config.IsFallback) reloader.Remember(config);
+            if (config.NamedAfter is { } host && host.NameIn(config.DataDir) != host.HostName)
+                log.Information("The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name", host.HostName);
+            if (local is null) return await RunInClusterAsync(config, null);
+            await RunWithCrontabsAsync(config, local);
             return NodeExitCode.Ok;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -54,46 +66,114 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
             else log.Fatal("dcrond cannot start: {Reason}", start.Message);
             return start?.Code ?? NodeExitCode.Internal;
         }
+        finally
+        {
+            await CloseProbesAsync();
+        }
     }
 
     private static StartException? Explain(Exception e) => e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.Explain(e);
 
+    private async Task RunWithCrontabsAsync(NodeConfig config, CrontabHost local)
+    {
+        var stopBegan = new Lazy<long>(TimeProvider.System.GetTimestamp);
+        await using var stopping = stop.Register(() => _ = stopBegan.Value);
+        try
+        {
+            await using var reporting = standalone = new StandaloneHost(reloader, outages, log);
+            await RetryAsync(config, local.Crontabs, reporting);
+        }
+        finally
+        {
+            await local.DrainAsync(isRestart(), config.DrainTimeout - TimeProvider.System.GetElapsedTime(stopBegan.Value));
+        }
+    }
+
     // Plain crontab lines must outlast every failure of the cluster, so such a node retries where another exits.
-    private async Task RetryAsync(Func<Task<NodeExitCode>> inCluster)
+    private async Task RetryAsync(NodeConfig config, NodeCrontabs crontabs, StandaloneHost reporting)
     {
         for (var failures = 1; ; failures++)
         {
-            var began = TimeProvider.System.GetTimestamp();
+            var (began, reloaded) = (TimeProvider.System.GetTimestamp(), reloader.NextReload);
+            var failure = new StartException(NodeExitCode.Downed, "It was removed from its cluster, or could not reach it. Its log has the cause.");
             try
             {
-                if (await inCluster() == NodeExitCode.Ok) return;
+                if (config.IsFallback) config = await RecoverAsync(config, reporting);
+                if (await RunInClusterAsync(config, crontabs) == NodeExitCode.Ok) return;
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 var start = Explain(e);
-                log.Error(start is null ? e : null, "This node cannot join its cluster: {Reason:l}", (start ?? e).Message);
+                failure = start ?? new StartException(NodeExitCode.Internal, e.Message);
+                log.Error(start is null ? e : null, "This node cannot join its cluster: {Reason:l}", failure.Message);
             }
 
+            // A revocation is intended, and its alert would never be resolved.
+            if (TrustAgent.RevocationOf(config) is null) await reporting.ReportAsync(config, failure.Code, failure.Message);
             if (TimeProvider.System.GetElapsedTime(began) > HealthyAfter) failures = 1;
             var seconds = Math.Min(failures, MaxRetrySeconds);
             log.Warning("Plain crontab lines keep running, and their history follows later. Trying to join again in {Seconds} s", seconds);
-            await Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System, stop);
+            await reloaded.WaitAsync(TimeSpan.FromSeconds(seconds), TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
         }
+    }
+
+    private async Task<NodeConfig> RecoverAsync(NodeConfig fallback, StandaloneHost reporting)
+    {
+        NodeConfig valid;
+        try
+        {
+            valid = reloader.Recover();
+        }
+        catch (StartException)
+        {
+            await OpenProbesAsync(fallback).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        // The valid settings may have other addresses and certificates.
+        await reporting.DisposeAsync();
+        await CloseProbesAsync();
+        return valid with { ShimProgram = fallback.ShimProgram };
+    }
+
+    // It stays open between attempts, or a liveness probe would end the crontab lines.
+    private async Task OpenProbesAsync(NodeConfig config)
+    {
+        if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0) probes ??= await ProbePort.OpenAsync(config);
+    }
+
+    private async Task CloseProbesAsync()
+    {
+        if (probes is not null) await probes.DisposeAsync();
+        probes = null;
+    }
+
+    // For a step that waits as long as it takes, and so never fails.
+    private async Task ReportIfSlowAsync(Task step, NodeConfig config, NodeExitCode code, string cause)
+    {
+        if (standalone is null) return;
+        await step.WaitAsync(ReportWaitAfter, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!step.IsCompleted) await standalone.ReportAsync(config, code, cause);
     }
 
     private async Task<NodeExitCode> RunInClusterAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
-        await using var probes = config.Hocon.GetInt(NodePorts.ProbePortKey) > 0 ? await ProbePort.OpenAsync(config) : null;
+        await OpenProbesAsync(config);
         using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
-        NodePorts.Check(config);
+        NodePorts.Check(config, standalone is { HoldsHttpPort: true });
         if (TrustAgent.RevocationOf(config) is not null) EndCommands(config);
-        await TrustAgent.PrepareAsync(config, log, stop);
+        var renewal = TrustAgent.PrepareAsync(config, log, stop);
+        await ReportIfSlowAsync(renewal, config, NodeExitCode.Configuration, "It is waiting for a new certificate. Check that it can reach a scheduler node.");
+        await renewal;
         SqliteFolder.CheckStart(config.Storage);
         await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.Of(config.Storage), log, TimeProvider.System);
         config = config.With(PostgreSqlStart.WithNamedSessions(config.Storage));
         await using var abandoned = new AbandonedTransactions(config.Storage, log);
         var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
-        foreach (var warning in await (etcd?.WhenItServesAsync(check, stop) ?? check())) log.Warning("{Warning}", warning);
+        var checking = etcd?.WhenItServesAsync(check, stop) ?? check();
+        if (etcd is not null) await ReportIfSlowAsync(checking, config, NodeExitCode.Store, "It is waiting for the managed etcd. Run 'dcrond store status'.");
+        foreach (var warning in await checking) log.Warning("{Warning}", warning);
         config = config.With(await PostgreSqlStart.WithTablesLeftAloneAsync(config.Storage, stop));
         using var sqlite = SqliteFolder.Hold(config.Storage);
         await using var pods = config.FindsSeeds ? KubernetesPods.Open(config.Hocon) : null;
@@ -101,7 +181,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         started?.Invoke();
         while (true)
         {
-            var (reason, cause, refusal) = await RunHostAsync(config, probes, crontabs);
+            var (reason, cause, refusal) = await RunHostAsync(config, crontabs);
             var revoked = TrustAgent.RevocationOf(config) ?? refusal;
             if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.AskFor);
             if (revoked is not null)
@@ -133,12 +213,13 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     }
 
     // Why its actors were shut down.
-    private async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(
-        NodeConfig config, ProbePort? probes, NodeCrontabs? crontabs)
+    private async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
         if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
         var isLinked = await LinkedHost.IsChosenAsync(config, log, stop);
-        using var host = reloader.Build(config, current => isLinked ? LinkedHost.Build(current, log, crontabs) : NodeHost.Build(current, log, ring, crontabs));
+        if (standalone is not null) await standalone.DisposeAsync();
+        using var host = reloader.Build(
+            config, current => isLinked ? LinkedHost.Build(current, log, crontabs) : NodeHost.Build(current, log, ring, crontabs, outages));
         Services = host.Services;
         probes?.Follow(host);
         try
@@ -158,18 +239,25 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var readiness = host.Services.GetRequiredService<Readiness>();
         var revocation = RevocationNotice.WatchJoinAsync(config, system, () => readiness.IsReady, lifetime.ApplicationStopping);
-        using var stopping = stop.Register(() =>
-        {
-            if (isRestart()) _ = shutdown.Run(Restarting.Instance);
-            lifetime.StopApplication();
-        });
+        using var stopping = stop.Register(lifetime.StopApplication);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        if (shutdown.ShutdownReason is null && config.Has(NodeRoles.Scheduler) && config.Has(NodeRoles.Executor) && await IsStoreFailingAsync(host))
+            await ExecutorShutdown.SkipIdleDrainAsync(system, crontabs, isRestart(), TimeProvider.System);
+        if (isRestart()) _ = shutdown.Run(Restarting.Instance);
         // Open requests of a downed node wait for a scheduler that it will not hear again, and the cluster waits for its next process.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
         using var patience = new CancellationTokenSource(isDowned ? LastAnswers : Timeout.InfiniteTimeSpan, TimeProvider.System);
         await host.StopAsync(patience.Token);
         return (shutdown.ShutdownReason, cause.Reason, await revocation);
+    }
+
+    private static async Task<bool> IsStoreFailingAsync(IHost host)
+    {
+        using var timeout = new CancellationTokenSource(StoreAnswersWithin, TimeProvider.System);
+        var looking = host.Services.GetRequiredService<OutageProbe>().LookAsync(timeout.Token);
+        await ((Task)looking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return looking.IsCompletedSuccessfully && (await looking).Store is not null;
     }
 
     internal static NodeExitCode ExitCodeOf(CoordinatedShutdown.Reason? reason, string? cause, NodeConfig config, ILogger log)

@@ -6,6 +6,7 @@ using Dcron.Node.Logging;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Windows;
 using Dcron.Runners.Shell.Shim;
+using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Dcron.Node;
 
@@ -19,7 +20,9 @@ internal static class NodeProcess
     private const int LeastThreads = 16;
 
     /// <param name="load">Reads the configuration again.</param>
-    public static async Task<NodeExitCode> RunAsync(NodeConfig config, Func<NodeConfig> load, ReloadSignals? hangUps, Supervision? service)
+    /// <param name="start">Reads it as the next process would.</param>
+    public static async Task<NodeExitCode> RunAsync(
+        NodeConfig config, Func<NodeConfig> load, Func<NodeConfig> start, ReloadSignals? hangUps, Supervision? service)
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
@@ -31,8 +34,9 @@ internal static class NodeProcess
             "Starting dcrond {Version:l}: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
             Release.Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
         foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
-        using var signals = new StopSignals(log, service?.Stop ?? default);
         var reloader = new Reloader(config, load, levels, log);
+        // systemd cannot cancel a restart. It would wait for its stop timeout, and then kill the node together with its jobs.
+        using var signals = new StopSignals(log, () => new SystemdNotifier().IsEnabled || reloader.AllowsRestart(start), service?.Stop ?? default);
         hangUps?.Attach(reloader.Reload, log);
         if (!OperatingSystem.IsWindows()) config = config with { ShimProgram = ShimProgram.CommandLine };
         return await new NodeLifecycle(reloader, log, ring, () => signals.IsRestart, service?.Started, signals.Told).RunAsync(config);

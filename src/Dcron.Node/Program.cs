@@ -30,10 +30,11 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     if (call.Ended is { } ended) return (int)ended;
 
     var load = () => NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
+    var start = () => NodeConfig.LoadOrFallBack(call.Files, call.Settings, Environment.GetEnvironmentVariables());
     NodeConfig config;
     try
     {
-        config = load();
+        config = call.PrintConfig ? load() : start();
     }
     catch (ConfigException e)
     {
@@ -51,5 +52,5 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     }
 
     if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args, adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt);
-    return (int)await NodeProcess.RunAsync(config, load, hangUps, service);
+    return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
 }

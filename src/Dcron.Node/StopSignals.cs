@@ -13,12 +13,13 @@ internal sealed class StopSignals : IDisposable
     private readonly CancellationTokenSource told;
     private readonly PosixSignalRegistration[] registrations;
     private readonly ILogger log;
+    private readonly Func<bool> mayRestart;
     private int interrupts;
 
     /// <param name="service">Cancelled when Windows stops the service, for which there is no signal.</param>
-    public StopSignals(ILogger log, CancellationToken service)
+    public StopSignals(ILogger log, Func<bool> mayRestart, CancellationToken service)
     {
-        (this.log, told) = (log, CancellationTokenSource.CreateLinkedTokenSource(service));
+        (this.log, this.mayRestart, told) = (log, mayRestart, CancellationTokenSource.CreateLinkedTokenSource(service));
         registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop), PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt)];
         if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, Restart)];
     }
@@ -43,8 +44,10 @@ internal sealed class StopSignals : IDisposable
 
     private void Restart(PosixSignalContext signal)
     {
-        if (!told.IsCancellationRequested) IsRestart = true;
-        Stop(signal);
+        signal.Cancel = true;
+        if (told.IsCancellationRequested || !mayRestart()) return;
+        IsRestart = !told.IsCancellationRequested;
+        told.Cancel();
     }
 
     private void Interrupt(PosixSignalContext signal)

@@ -25,8 +25,10 @@ internal sealed class InProcessNode : INodeRun
     private readonly ConcurrentQueue<string> lines = [];
     private readonly Task<NodeExitCode> ended;
     private NodeLifecycle? lifecycle;
+    private Reloader? reloader;
 
-    public InProcessNode(NodeConfig config) => ended = Task.Run(() => RunAsync(config));
+    /// <param name="load">Reads the configuration again; null: it never changes.</param>
+    public InProcessNode(NodeConfig config, Func<NodeConfig>? load = null) => ended = Task.Run(() => RunAsync(config, load ?? (() => config)));
 
     public bool HasEnded => ended.IsCompleted;
 
@@ -46,6 +48,9 @@ internal sealed class InProcessNode : INodeRun
     /// <summary>Ends the scheduler's actor. Its successor recovers from the journal, in a new term.</summary>
     public static void StrikeScheduler(TestNode node) =>
         ((InProcessNode)node.Run).Services.GetRequiredService<ActorSystem>().ActorSelection("/user/scheduler/*/actor").Tell(PoisonPill.Instance);
+
+    /// <summary>As SIGHUP does.</summary>
+    public void Reload() => reloader!.Reload();
 
     public async Task UntilReadyAsync()
     {
@@ -70,11 +75,12 @@ internal sealed class InProcessNode : INodeRun
         stop.Dispose();
     }
 
-    private async Task<NodeExitCode> RunAsync(NodeConfig config)
+    private async Task<NodeExitCode> RunAsync(NodeConfig config, Func<NodeConfig> load)
     {
         var (ring, levels) = (new LogRing(), new LogLevels(config));
         await using var log = NodeLog.WithoutOutput(config, ring, levels).WriteTo.Sink(new Sink(lines)).CreateLogger();
-        lifecycle = new NodeLifecycle(new Reloader(config, () => config, levels, log), log, ring, isRestart: () => false, started: null, stop.Token);
+        reloader = new Reloader(config, load, levels, log);
+        lifecycle = new NodeLifecycle(reloader, log, ring, isRestart: () => false, started: null, stop.Token);
         return await lifecycle.RunAsync(config);
     }
 

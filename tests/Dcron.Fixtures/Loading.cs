@@ -48,7 +48,12 @@ internal sealed class Loading : IDisposable
         return this;
     }
 
-    public NodeConfig Load() => NodeConfig.Load(files, this.options, environment);
+    /// <summary>Null: this machine.</summary>
+    public HostIdentity? Host { get; set; }
+
+    public NodeConfig Load() => NodeConfig.Load(files, this.options, environment, Host);
+
+    public NodeConfig LoadOrFallBack() => NodeConfig.LoadOrFallBack(files, [.. this.options], environment, Host);
 
     /// <summary>What is wrong, one line each.</summary>
     public string[] Problems() => [.. Assert.Throws<ConfigException>(Load).Problems.Select(p => p.ToString())];

@@ -43,7 +43,8 @@ public sealed class SideBySide : XunitTestFramework
         nameof(IncidentSpec), nameof(ToldOnceSpec), nameof(LateReturnSpec), nameof(ThreeMachinesSpec), nameof(JobHealthSpec), nameof(StoreMembersSpec),
         nameof(PodsSpec), nameof(FullDiskCrontabSpec), nameof(ManagedChannelsSpec), nameof(RestartSpec), nameof(StartPagesSpec), nameof(ClockSpec),
         nameof(SingleNodeAdoptionSpec), nameof(StallSpec), AskingCollection.Name, nameof(StoredFolderSpec), ClosedCluster.Name, nameof(ListsAgreeSpec),
-        nameof(HungJobsSpec), nameof(FireCostSpec), nameof(ContainerSpec), nameof(ManagedEtcdSpec), OneNodeCollection.Name, nameof(OneNodeSpec),
+        nameof(NodeAccidentsSpec), nameof(HungJobsSpec), nameof(FireCostSpec), nameof(ContainerSpec), nameof(ManagedEtcdSpec), OneNodeCollection.Name,
+        nameof(OneNodeSpec),
     ];
 
     protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly));

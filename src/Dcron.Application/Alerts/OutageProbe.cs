@@ -16,11 +16,23 @@ public sealed record Outage(string? Scheduler, string? Store, string? Warning)
 {
     /// <summary>A whole node, or the scheduler, does not start due work.</summary>
     public bool IsStalled { get; init; }
+
+    /// <summary>It is a reported error, and not a missing response, so a node that is still starting does not explain it.</summary>
+    public bool IsConfirmed { get; init; }
+}
+
+/// <summary>What <see cref="OutageWatch"/> asks.</summary>
+public interface IOutageProbe
+{
+    /// <summary>Whether this node is the one that notifies.</summary>
+    bool IsSpokesman { get; }
+
+    Task<Outage> LookAsync(CancellationToken cancel);
 }
 
 /// <summary>Finds out whether scheduler and store are there.</summary>
 public sealed class OutageProbe(
-    ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? etcd = null)
+    ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? etcd = null) : IOutageProbe
 {
     // A cluster in which nothing is due writes nothing, and would not notice that its store is gone.
     private static readonly ExecutionQuery Nothing = new() { Job = JobId.Of("dcron-store-probe") };
@@ -47,7 +59,12 @@ public sealed class OutageProbe(
         {
             var cluster = await client.ShowClusterAsync(cancel);
             var journal = cluster.PartitionsDown == 0 ? null : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal";
-            return new Outage(null, await reading ?? journal, warning) { IsStalled = cluster.Stalls?.Any(stall => stall.StopsNode) == true };
+            var history = await reading;
+            return new Outage(null, history ?? journal, warning)
+            {
+                IsStalled = cluster.Stalls?.Any(stall => stall.StopsNode) == true,
+                IsConfirmed = history is not null,
+            };
         }
         catch (SchedulerUnavailableException)
         {

@@ -21,6 +21,9 @@ public sealed partial class OutageState
 
     public AlertState Book { get; private set; }
 
+    /// <summary>Since when each outage has lasted. It is here because one outage can outlast several hosts of a process.</summary>
+    internal ClusterIncidents Incidents { get; } = new();
+
     /// <summary>It has something that the scheduler's book has not.</summary>
     public bool HasNews { get; private set; }
 

@@ -16,13 +16,12 @@ public sealed partial class OutageWatch(
     // A node that has just started may have to join, and the scheduler to recover.
     private static readonly TimeSpan FirstGrace = TimeSpan.FromMinutes(1);
 
-    private readonly ClusterIncidents troubles = new();
     private bool wasWell;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // Asked for only now that the actors are up.
-        var (probe, keeper) = (services.GetRequiredService<OutageProbe>(), services.GetRequiredService<IAlertClient>());
+        var probe = services.GetRequiredService<IOutageProbe>();
         using var timer = new PeriodicTimer(PeriodOf(settings.Value), clock);
         using var reloads = settings.Subscribe(current => timer.Retime(PeriodOf(current)));
         while (await timer.WaitForNextTickAsync(stoppingToken))
@@ -36,6 +35,7 @@ public sealed partial class OutageWatch(
                 Judge(outage, probe.IsSpokesman);
                 await SendAsync(stoppingToken);
                 if (!own.HasNews || outage is not { Scheduler: null, Store: null }) continue;
+                var keeper = services.GetRequiredService<IAlertClient>();
                 await keeper.AskAsync(new RecordAlerts([.. own.Book.Alerts.Values], [.. own.Book.Deliveries.Values]), stoppingToken);
                 own.NoteRecorded();
             }
@@ -52,16 +52,17 @@ public sealed partial class OutageWatch(
     private void Judge(Outage outage, bool isSpokesman)
     {
         wasWell |= outage is { Scheduler: null, Store: null };
-        var grace = wasWell || settings.Value.OutageGrace > FirstGrace ? settings.Value.OutageGrace : FirstGrace;
+        var grace = wasWell || outage.IsConfirmed || settings.Value.OutageGrace > FirstGrace ? settings.Value.OutageGrace : FirstGrace;
         var store = outage.Store ?? outage.Warning;
-        Note(AlertKind.NoScheduler, outage.Scheduler);
+        // A store that is known to be the cause needs no second alert for its effect.
+        Note(AlertKind.NoScheduler, outage is { IsConfirmed: true, Store: not null } && !IsTold(AlertKind.NoScheduler) ? null : outage.Scheduler);
         // That the journal takes writes again, only a scheduler can say.
         if (outage.Scheduler is null || !IsTold(AlertKind.StoreTrouble)) Note(AlertKind.StoreTrouble, store);
 
         void Note(AlertKind kind, string? wrong)
         {
             var now = clock.GetUtcNow();
-            var found = troubles.Judge(own.Book, kind, node.ClusterName, isSpokesman || IsTold(kind) ? wrong : null, grace, now);
+            var found = own.Incidents.Judge(own.Book, kind, node.ClusterName, isSpokesman || IsTold(kind) ? wrong : null, grace, now);
             own.Write(Routing.Route(own.Book, found, alerting.Policy, now));
             AlertMeters.Raised(found.Alerts);
         }

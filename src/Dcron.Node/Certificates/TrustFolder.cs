@@ -18,7 +18,8 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     /// <summary>For browsers and curl; the node itself goes by cluster.json.</summary>
     public const string AuthoritiesFile = "authorities.pem";
 
-    private const string NodeFile = "node.pem";
+    public const string NodeFile = "node.pem";
+
     private const string KeyFile = "authority.pem";
     private const string NextKeyFile = "authority-next.pem";
     private const string WasRevoked = "was revoked at";

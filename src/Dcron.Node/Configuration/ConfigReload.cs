@@ -69,6 +69,20 @@ internal static class ConfigReload
         };
     }
 
+    /// <summary><paramref name="read"/>, for a process that has started its log and its crontabs on a <see cref="FallbackConfig"/>.</summary>
+    /// <exception cref="ConfigException">The process cannot continue as that node.</exception>
+    public static NodeConfig Resume(NodeConfig fallback, NodeConfig read)
+    {
+        if ((fallback.Name, fallback.DataDir) != (read.Name, read.DataDir))
+            throw new ConfigException(fallback.Name != read.Name ? TrustSettings.NameKey : ConfigLayers.DataDirKey, "has changed. Restart the node");
+        var given = new Settings();
+        given.Set(read.Given.All.Where(setting => !IsInUse(setting.Path)).Concat(fallback.Given.All.Where(setting => IsInUse(setting.Path))));
+        return read with { Given = given, Crontabs = fallback.Crontabs, Telemetry = null };
+
+        static bool IsInUse(string path) => !IsReloadable(path) && path != FallbackConfig.ConnectorsKey
+            && (IsIn(path, "dcron.crontabs") || IsIn(path, "dcron.executor") || IsIn(path, "dcron.log") || IsIn(path, "dcron.telemetry"));
+    }
+
     public static ImmutableSortedDictionary<string, string> AgreedOf(NodeConfig config) =>
         NodeRoles.SettingsOf(config.Hocon.GetStringList(TrustSettings.RolesKey));
 

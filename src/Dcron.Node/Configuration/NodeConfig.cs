@@ -56,6 +56,20 @@ internal sealed record NodeConfig
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
     public string? ReloadProblem { get; init; }
 
+    /// <summary>It is a <see cref="FallbackConfig"/>, with which the node must not join its cluster.</summary>
+    public bool IsFallback { get; init; }
+
+    /// <summary>The operator asks for TLS, but no certificate is usable, so the HTTP port stays closed. Only in a fallback.</summary>
+    public bool LacksCertificate { get; init; }
+
+    /// <summary>Null: it was not loaded from files.</summary>
+    public ConfigFiles? Files { get; init; }
+
+    /// <summary>Null: the name is configured, or comes from the node's certificate.</summary>
+    public required HostIdentity? NamedAfter { get; init; }
+
+    public string CrontabFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
+
     public DcronSettings ActorSettings => DcronSettings.From(Hocon) with
     {
         Notifies = Webhooks.Any && Has(NodeRoles.Scheduler),
@@ -170,12 +184,28 @@ internal sealed record NodeConfig
     /// <param name="files">As given by <c>--config</c>; none: node.conf of the data folder, else single.conf.</param>
     /// <param name="options">As given by <c>--set</c>, each <c>path=value</c>.</param>
     /// <exception cref="ConfigException">With everything that is wrong.</exception>
-    public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment)
+    public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null)
     {
-        var warnings = new List<string>();
-        var config = Of(CrontabKeys.WithWritableDataDir(GivenSettings.Of(files, OverlaysOf(options, environment), warnings), warnings), isDraft: false);
+        var (warnings, overlays) = (new List<string>(), OverlaysOf(options, environment));
+        var given = GivenSettings.Of(files, overlays, warnings);
+        var config = Of(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
         var telemetry = TelemetrySettings.Read(config.Given, environment, warnings);
-        return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings] };
+        return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings], Files = new(files, [.. given[..^overlays.Count]]) };
+    }
+
+    /// <summary>As <see cref="Load"/>, for a node that is starting: it gets a <see cref="FallbackConfig"/> if there is one.</summary>
+    /// <exception cref="ConfigException">With everything that is wrong.</exception>
+    public static NodeConfig LoadOrFallBack(IReadOnlyCollection<string> files, string[] options, IDictionary environment, HostIdentity? host = null)
+    {
+        try
+        {
+            return Load(files, options, environment, host);
+        }
+        catch (ConfigException e)
+        {
+            if (FallbackConfig.For(e, files, options, environment, host) is not { } fallback) throw;
+            return fallback;
+        }
     }
 
     /// <summary>What the environment and <c>--set</c> say, in this order.</summary>
@@ -189,10 +219,11 @@ internal sealed record NodeConfig
     /// <param name="given">Over the defaults.</param>
     /// <param name="isDraft">The node is about to get its certificate.</param>
     /// <exception cref="ConfigException">With everything that is wrong.</exception>
-    public static NodeConfig Of(IEnumerable<Setting> given, bool isDraft)
+    public static NodeConfig Of(IEnumerable<Setting> given, bool isDraft, HostIdentity? host = null)
     {
         var settings = new Settings();
         settings.Set(ConfigLayers.Defaults.Concat(given));
-        return new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value).Read(secured: isDraft || TrustSettings.IsOn(settings));
+        var reader = new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value, host ?? HostIdentity.Current);
+        return reader.Read(secured: isDraft || TrustSettings.IsOn(settings));
     }
 }

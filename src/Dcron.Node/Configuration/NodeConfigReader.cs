@@ -13,7 +13,7 @@ using Dcron.Node.Hocon;
 namespace Dcron.Node.Configuration;
 
 /// <summary>Turns settings into a <see cref="NodeConfig"/>, gathering every problem before it gives up.</summary>
-internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys, KnownKeys akka)
+internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys, KnownKeys akka, HostIdentity machine)
 {
     private const string Derived = "derived";
     private const string RolesKey = "akka.cluster.roles";
@@ -37,11 +37,11 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var trust = new TrustSettings(settings, problems);
         var (trustFiles, httpsFiles) = (trust.Open(), trust.Https());
         var remotingPort = Port(RemotingPortKey);
-        var name = Name(remotingPort);
+        var dataDir = HoconFile.FullPath(Text("dcron.data-dir"));
+        var (name, namedAfter) = (Name(remotingPort, dataDir), Text("dcron.node.name").Length == 0 ? machine : null);
         var tags = Tags();
         var roles = Roles();
         var http = Http();
-        var dataDir = HoconFile.FullPath(Text("dcron.data-dir"));
         var stores = new StoreSettings(settings, problems, dataDir, roles);
         var (journal, history) = (stores.Journal(), stores.History());
         var etcd = stores.Etcd();
@@ -69,6 +69,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         return new NodeConfig
         {
             Name = name,
+            NamedAfter = namedAfter,
             Tags = tags,
             Roles = roles,
             StandsAlone = seeds.IsEmpty && IsAlone && !findsSeeds,
@@ -125,12 +126,12 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         warnings.Add($"{setting.Path} ({setting.Origin}) is not a known Akka setting{nearest}");
     }
 
-    private string Name(int remotingPort)
+    private string Name(int remotingPort, string dataDir)
     {
         var name = Text("dcron.node.name");
         if (name.Length == 0)
         {
-            var host = NotForName().Replace(Environment.MachineName.ToLowerInvariant(), "-");
+            var host = NotForName().Replace(machine.NameIn(dataDir).ToLowerInvariant(), "-");
             name = remotingPort switch
             {
                 NodeDefaults.RemotingPort => host,
@@ -331,7 +332,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private void Wrong(string path, string expected, string example)
     {
         var setting = settings.Find(path);
-        var found = setting is null ? "is not set" : $"'{setting.Show()}' ({setting.Origin}) is invalid";
+        var found = setting is null ? "is not set" : $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is invalid";
         problems.Add(new Problem(path, $"{found}: expected {expected}", example));
     }
 

@@ -9,9 +9,9 @@ internal static class NodePorts
     public const string ProbePortKey = "dcron.probes.port", ProbeHostKey = "dcron.probes.host";
 
     /// <exception cref="StartException">With the key to change.</exception>
-    public static void Check(NodeConfig config)
+    public static void Check(NodeConfig config, bool holdsHttpPort = false)
     {
-        if (config.Has(NodeRoles.Api)) PortCheck.Try(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");
+        if (config.Has(NodeRoles.Api) && !holdsHttpPort) PortCheck.Try(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");
         var address = PortCheck.RemotingAddress(config.RemotingHost);
         PortCheck.Try(new IPEndPoint(address, config.RemotingPort), "remoting", "akka.remote.dot-netty.tcp.port", "akka.remote.dot-netty.tcp.hostname");
     }

@@ -22,26 +22,35 @@ namespace Dcron.Node.Hosting;
 internal static class AlertHosting
 {
     /// <summary>To be added after the actor system, which has to start first.</summary>
-    public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config)
+    public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
     {
         if (!config.Has(NodeRoles.Scheduler) && !config.Has(NodeRoles.Api)) return services;
+        return services
+            .AddSingleton<OutageProbe>()
+            .AddSingleton<IOutageProbe>(s => s.GetRequiredService<OutageProbe>())
+            .AddSingleton<IAlertClient>(s =>
+                new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
+            .AddSingleton<IChannelClient>(s => ActivatorUtilities.CreateInstance<ChannelClient>(
+                s, s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
+            .AddHostedService<Heartbeat>()
+            .AddOutageAlerts(config, outages);
+    }
+
+    /// <summary>The part that needs no actors.</summary>
+    /// <param name="outages">Of the process: one host may have to resolve the alert of another, even if the disk cannot be written.</param>
+    public static IServiceCollection AddOutageAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
+    {
         var settings = new Reloadable<AlertSettings>(config.Alerts);
         return services
             .AddSingleton(settings)
             .AddSingleton<HttpSender>()
             .AddSingleton<OAuthTokens>()
-            .AddSingleton<OutageProbe>()
-            .AddSingleton<IAlertClient>(s =>
-                new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
             .AddSingleton(s => new ChannelFiles(
                 config.DataDir, () => Path.Combine(config.DataDir, settings.Value.KeyDir), s.GetRequiredService<ILogger<ChannelFiles>>()))
             .AddSingleton<ChannelCopy>()
             .AddSingleton<ChannelDirectory>()
-            .AddSingleton<IChannelClient>(s => ActivatorUtilities.CreateInstance<ChannelClient>(
-                s, s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
             .AddSingleton(s => AlertingOf(s, config, s.GetRequiredService<ChannelDirectory>()))
-            .AddHostedService<Heartbeat>()
-            .AddSingleton<OutageState>()
+            .AddSingleton(_ => outages.Value)
             .AddHostedService<OutageWatch>();
     }
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors;
 using Dcron.Actors.Executor;
-using Dcron.Actors.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Spool;
@@ -15,6 +14,8 @@ namespace Dcron.Node.Hosting;
 /// <summary>The part of a node that replaces cron. It starts before the cluster's host and outlives it, so plain lines run without a cluster.</summary>
 internal sealed class CrontabHost : IAsyncDisposable
 {
+    private static readonly TimeSpan LeastDrain = TimeSpan.FromSeconds(5);
+
     private readonly IHost host;
     private readonly SpoolServer? spool;
 
@@ -25,7 +26,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     /// <summary>Null: the node watches no crontab.</summary>
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
     {
-        var folder = Path.GetFullPath(Path.Combine(config.DataDir, $"{config.Name}.crontabs"));
+        var folder = config.CrontabFolder;
         if (!config.Crontabs.WatchesAny)
         {
             if (CrontabHosting.ReleaseLocalShims(config.ActorSettings, folder))
@@ -52,10 +53,11 @@ internal sealed class CrontabHost : IAsyncDisposable
         return started;
     }
 
-    /// <summary>Begins to drain, at the same time as the cluster's host.</summary>
+    /// <summary>Drains, after the cluster's host has stopped. The two share one drain timeout, so that a stop takes no longer with crontabs.</summary>
     /// <param name="isRestart">Running commands are left to the next process, if the node adopts them.</param>
-    public void BeginStop(bool isRestart) => _ = CoordinatedShutdown.Get(host.Services.GetRequiredService<ActorSystem>())
-        .Run(isRestart ? Restarting.Instance : CoordinatedShutdown.ClrExitReason.Instance);
+    /// <param name="timeLeft">Of the drain timeout.</param>
+    public Task DrainAsync(bool isRestart, TimeSpan timeLeft) => ExecutorShutdown.RunAsync(
+        host.Services.GetRequiredService<ActorSystem>(), isRestart, timeLeft > LeastDrain ? timeLeft : LeastDrain, TimeProvider.System);
 
     public async ValueTask DisposeAsync()
     {

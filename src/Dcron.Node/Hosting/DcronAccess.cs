@@ -4,6 +4,7 @@ using Dcron.Actors.Access;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Application.Access;
+using Dcron.Core.Access;
 using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 
@@ -25,6 +26,16 @@ internal static class DcronAccess
         return services
             .AddSingleton(s => ActivatorUtilities.CreateInstance<AdminTokenIntake>(s, config.DataDir, () => s.GetRequiredService<ITokenClient>()))
             .AddHostedService(s => s.GetRequiredService<AdminTokenIntake>());
+    }
+
+    /// <summary>Comes before <see cref="FollowTokens"/>. A node that may not keep them deletes those of its earlier settings.</summary>
+    public static void KeepOfflineTokens(NodeConfig config, IServiceProvider services)
+    {
+        var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
+        if (config is { Crontabs.WatchesAny: true, Access.Required: true, ActorSettings.IsOnlyScheduler: true } && config.Has(NodeRoles.Api))
+            tokens.Follow(services.GetRequiredService<TokenCopy>());
+        else
+            tokens.Save(TokenState.Empty);
     }
 
     /// <summary>For nodes with role api.</summary>

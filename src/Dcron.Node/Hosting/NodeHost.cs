@@ -25,6 +25,7 @@ using Dcron.Api.Metrics;
 using Dcron.Api.Ops;
 using Dcron.Api.SignIn;
 using Dcron.Application.Access;
+using Dcron.Application.Alerts;
 using Dcron.Application.Events;
 using Dcron.Application.Notifications;
 using Dcron.Application.Webhooks;
@@ -53,15 +54,22 @@ internal static partial class NodeHost
     // Akka itself would join by the seeds, or begin a cluster where the first of them is this node.
     private static readonly Config JoinsByItself = "akka.cluster.seed-nodes = []";
 
-    public static IHost Build(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs = null) =>
-        config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring, crontabs) : BuildPlain(config, log, crontabs);
+    public static IHost Build(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages) =>
+        config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring, crontabs, outages) : BuildPlain(config, log, crontabs, outages);
 
-    private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs)
+    public static ApiSettings ApiSettingsOf(NodeConfig config) => new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
+    {
+        PublicUrl = config.PublicUrl,
+        PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
+        RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
+    }.WithNamesOf(config);
+
+    private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages)
     {
         // The files of the UI lie beside the program, wherever it was started.
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = typeof(NodeHost).Assembly.GetName().Name, ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseStaticWebAssets();
-        AddNode(builder, config, log, crontabs);
+        AddNode(builder, config, log, crontabs, outages);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -69,12 +77,7 @@ internal static partial class NodeHost
         });
         builder.Services
             .AddSingleton(ring)
-            .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
-            {
-                PublicUrl = config.PublicUrl,
-                PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
-                RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
-            }.WithNamesOf(config))
+            .AddDcronApi(ApiSettingsOf(config))
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
@@ -89,14 +92,14 @@ internal static partial class NodeHost
         return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
     }
 
-    private static IHost BuildPlain(NodeConfig config, ILogger log, NodeCrontabs? crontabs)
+    private static IHost BuildPlain(NodeConfig config, ILogger log, NodeCrontabs? crontabs, Lazy<OutageState> outages)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        AddNode(builder, config, log, crontabs);
+        AddNode(builder, config, log, crontabs, outages);
         return builder.Build();
     }
 
-    private static void AddNode(IHostApplicationBuilder builder, NodeConfig config, ILogger log, NodeCrontabs? crontabs)
+    private static void AddNode(IHostApplicationBuilder builder, NodeConfig config, ILogger log, NodeCrontabs? crontabs, Lazy<OutageState> outages)
     {
         builder.Logging.ClearProviders();
         if (crontabs is not null) builder.Services.AddSingleton(crontabs);
@@ -121,7 +124,7 @@ internal static partial class NodeHost
             .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
             .AddHistoryStore(config.Storage)
             .AddDcronAudit(config)
-            .AddDcronAlerts(config)
+            .AddDcronAlerts(config, outages)
             .AddDcronTrust(config)
             .AddSingleton<FirstStart>()
             .AddSingleton<Readiness>()
@@ -150,6 +153,7 @@ internal static partial class NodeHost
             // Compaction and a look at the members are wanted also where the scheduler, and so the journal, is on another node.
             if (config.Etcd is not null && config.Has(NodeRoles.Scheduler)) EtcdPersistence.Get(system);
             var cluster = Cluster.Get(system);
+            DcronAccess.KeepOfflineTokens(config, services);
             if (config.Has(NodeRoles.Api))
             {
                 system.ActorOf(Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())), UpdateListener.Name);

@@ -14,13 +14,17 @@ namespace Dcron.Node.Hosting;
 internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLevels levels, ILogger log)
 {
     private readonly Lock gate = new();
-    private readonly NodeConfig started = started;
+    private NodeConfig started = started;
+    private TaskCompletionSource nextReload = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeConfig? reloaded;
     private Reloadable<NodeConfig>? ofHost;
     private string? problem;
 
     /// <summary>For what lives as long as the process.</summary>
     public Reloadable<NodeConfig> OfProcess { get; } = new(started);
+
+    /// <summary>Completes after the next reload, whatever its result.</summary>
+    public Task NextReload => Volatile.Read(ref nextReload).Task;
 
     /// <summary>Builds a host with the reloaded settings. Later reloads go to it.</summary>
     public IHost Build(NodeConfig config, Func<NodeConfig, IHost> build)
@@ -33,16 +37,78 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
     }
 
+    /// <summary>For a process that has started on a <see cref="FallbackConfig"/>: reads the configuration again, and puts it into effect.</summary>
+    /// <exception cref="StartException">It is still invalid.</exception>
+    public NodeConfig Recover()
+    {
+        lock (gate)
+        {
+            try
+            {
+                var read = load();
+                started = ConfigReload.Resume(started, read);
+                var pending = ConfigReload.ChangedKeys(started, read);
+                if (read.Telemetry is not null) pending.Add("dcron.telemetry");
+                problem = RestartNotice(pending);
+                OfProcess.Set(started);
+                levels.Set(LogLevels.LevelOf(started));
+                log.Information("The configuration is valid again");
+                foreach (var warning in read.Warnings.Append(problem).OfType<string>()) log.Warning("{Warning}", warning);
+                Remember(read);
+                return started;
+            }
+            catch (ConfigException e)
+            {
+                throw new StartException(NodeExitCode.Configuration, $"Invalid configuration: {CausesOf(e)}");
+            }
+        }
+    }
+
+    /// <summary>Writes down what the next process needs if it cannot rely on its configuration or its host's name.</summary>
+    public void Remember(NodeConfig config)
+    {
+        try
+        {
+            LastValidSettings.Update(config);
+            config.NamedAfter?.Keep(config.DataDir);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.Warning("Cannot store the node's name and last valid settings in {DataDir:l}: {Reason:l}", config.DataDir, e.Message);
+        }
+    }
+
+    /// <summary>False if the next process would run less than this one, which is then logged and published.</summary>
+    /// <param name="start">Reads the configuration as a starting node does.</param>
+    public bool AllowsRestart(Func<NodeConfig> start)
+    {
+        try
+        {
+            lock (gate) (started.IsFallback ? start : load)();
+            return true;
+        }
+        catch (Exception e)
+        {
+            // Anything else is not certain to happen again.
+            if (e is not ConfigException invalid) return true;
+            log.Error("Restart refused, because the node would not start again. Invalid configuration: {Problems:l}", CausesOf(invalid));
+            Publish($"A restart was refused. Fix these errors, then restart or reload: {CausesOf(invalid)}");
+            return false;
+        }
+    }
+
     /// <summary>Never throws: a failed reload must not end the node.</summary>
     public void Reload()
     {
         try
         {
-            lock (gate) Apply(load());
+            // A node on fallback settings reads all of its configuration with its next attempt to join.
+            lock (gate)
+                if (!started.IsFallback) Apply(load());
         }
         catch (ConfigException e)
         {
-            var causes = string.Join("; ", e.Problems);
+            var causes = CausesOf(e);
             log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", causes);
             Publish($"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}");
         }
@@ -51,7 +117,15 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
             Publish($"The reload failed. Restart the node to apply its configuration. Cause: {e.Message}");
         }
+
+        Interlocked.Exchange(ref nextReload, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
     }
+
+    private static string CausesOf(ConfigException error) => Redaction.HideInText(string.Join("; ", error.Problems));
+
+    // 'systemctl reload' prints nothing, so doctor must name these too.
+    private static string? RestartNotice(List<string> pending) =>
+        pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
 
     // The remedy comes first, since a long text is cut. Every viewer can read the node list.
     private void Publish(string failure)
@@ -77,11 +151,11 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         ConfigReload.Check(before, read);
         var next = ConfigReload.Merge(before, read);
         var pending = ConfigReload.ChangedKeys(next, read);
-        // 'systemctl reload' prints nothing, so doctor must name these too.
-        var needsRestart = pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
+        var needsRestart = RestartNotice(pending);
         ofHost?.Set(ConfigReload.Merge(ofHost.Value, read) with { ReloadProblem = needsRestart });
         OfProcess.Set(next);
         (reloaded, problem) = (next, needsRestart);
+        if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder) Remember(read);
 
         // The outcome is logged if either level allows it.
         var level = LogLevels.LevelOf(next);

@@ -67,12 +67,4 @@ internal sealed class ProbePort : IAsyncDisposable
         http.Response.ContentType = "text/plain";
         return http.Response.WriteAsync(text + "\n", http.RequestAborted);
     }
-
-    // Signals are for the node.
-    private sealed class NoSignals : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }

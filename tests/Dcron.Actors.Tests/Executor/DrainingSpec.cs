@@ -1,9 +1,14 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.TestKit;
+using Akka.TestKit.TestActors;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
 using Dcron.Runners.Tests;
 using Microsoft.Extensions.Time.Testing;
 
@@ -24,6 +29,7 @@ public sealed class DrainingSpec : TestKit
         : base(Draining.Config(Settings).WithFallback(ConfigurationFactory.ParseString(Patient.Settings + More)), "draining", output)
     {
         executor = CreateTestProbe();
+        Sys.ActorOf(ForwardActor.Props(executor.Ref), "executor");
         Draining.Register(Sys, executor.Ref, Settings, clock);
     }
 
@@ -106,6 +112,38 @@ public sealed class DrainingSpec : TestKit
         await ending;
 
         Assert.Equal(clock.GetUtcNow().AddSeconds(-3), reported);
+    }
+
+    [Theory]
+    [InlineData(AttemptState.Armed, true)]
+    [InlineData(AttemptState.Running, false)]
+    public async Task Does_not_wait_for_a_failing_store_unless_an_attempt_is_running(AttemptState state, bool skips)
+    {
+        var skipping = ExecutorShutdown.SkipIdleDrainAsync(Sys, null, isRestart: true, clock);
+        Assert.Same(StopWork.ForRestart, await executor.ExpectMsgAsync<StopWork>());
+        await AdvanceUntilAsync(() => executor.HasMessages);
+        await executor.ExpectMsgAsync<AskAttempts>();
+        var id = new AttemptId(new ExecutionId(JobId.Of("job"), clock.GetUtcNow(), ""), "n1", 1);
+
+        executor.Reply(NodeAttempts.Of([new AttemptView(id, state, null, null, null)], 1));
+        await skipping;
+
+        Assert.Equal(skips, CoordinatedShutdown.Get(Sys).ShutdownReason is not null);
+        if (skips) await EndAsync();
+    }
+
+    [Fact]
+    public async Task Ends_what_still_runs_after_what_is_left_of_a_shared_timeout()
+    {
+        var ending = ExecutorShutdown.RunAsync(Sys, isRestart: false, TimeSpan.FromSeconds(5), clock);
+        await executor.ExpectMsgAsync<StopWork>();
+        var asker = executor.LastSender;
+
+        clock.Advance(TimeSpan.FromSeconds(5));
+
+        await executor.ExpectMsgAsync<EndAll>();
+        asker.Tell(WorkStopped.Instance);
+        await ending;
     }
 
     [Fact]

@@ -106,6 +106,19 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
+    public void Refuses_a_restart_while_the_configuration_is_invalid()
+    {
+        var host = BuildHost();
+        Assert.True(reloader.AllowsRestart(loading.LoadOrFallBack));
+
+        loading.Write("node.conf", "dcron.http.prot = 1");
+
+        Assert.False(reloader.AllowsRestart(loading.LoadOrFallBack));
+        Assert.Matches("^Restart refused.*dcron.http.prot", Assert.Single(lines));
+        Assert.Matches("^A restart was refused.*dcron.http.prot", host.Value.ReloadProblem);
+    }
+
+    [Fact]
     public void Publishes_a_rejection_also_after_a_handover_until_a_reload_succeeds()
     {
         BuildHost();

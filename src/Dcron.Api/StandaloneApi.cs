@@ -1,0 +1,34 @@
+using Dcron.Api.Authentication;
+using Dcron.Api.Http;
+using Dcron.Application.Access;
+using Dcron.Application.Health;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Findings;
+
+namespace Dcron.Api;
+
+/// <summary>What a node answers on its HTTP port while it runs without its store or cluster: the health routes, and the cause for everything else.</summary>
+public static class StandaloneApi
+{
+    /// <param name="tokens">Null: authentication is disabled.</param>
+    public static void UseStandaloneApi(this IApplicationBuilder app, ApiSettings settings, StandaloneStatus status, OfflineTokens? tokens)
+    {
+        app.Use(new BrowserGuard(settings).AdmitAsync);
+        app.Run(http =>
+        {
+            http.Response.Headers.XContentTypeOptions = "nosniff";
+            http.Response.Headers.CacheControl = "no-store";
+            var hasDetails = tokens?.Accepts(RequestCredentials.Of(http.Request)) ?? true;
+            var report = status.Report(hasDetails);
+            var isRead = HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method);
+            IResult answer = (isRead ? http.Request.Path.Value : null) switch
+            {
+                "/health/live" => JsonAnswer.Of(new HealthReport([]).ToReadiness(hasDetails: false)),
+                "/health/ready" => JsonAnswer.Of(report.ToReadiness(hasDetails), StatusCodes.Status503ServiceUnavailable),
+                "/api/findings" => JsonAnswer.Of(report.ToResponse()),
+                _ => new ApiProblem(ProblemKind.SchedulerUnavailable, $"{report.Problems[0].Cause.TrimEnd('.')}. {report.Problems[0].Remedy}"),
+            };
+            return answer.ExecuteAsync(http);
+        });
+    }
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+using Dcron.Actors.Access;
+using Dcron.Core.Access;
+using Dcron.Core.Trust;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Application.Access;
+
+/// <summary>
+/// The hashes of the valid API tokens, in a file. They grant one thing: to read why the node runs without its store. Only the single scheduler node
+/// of a cluster may keep them, because no token can be revoked while that node is out.
+/// </summary>
+public sealed class OfflineTokens(string dataDir, TimeProvider clock)
+{
+    private readonly Lock gate = new();
+    private readonly string path = Path.Combine(dataDir, "keys", "token-hashes");
+
+    public void Follow(TokenCopy copy) => copy.Changed += (_, _) => _ = Task.Run(() =>
+    {
+        lock (gate) Save(copy.Book);
+    });
+
+    public void Save(TokenState tokens)
+    {
+        var valid = tokens.All.Where(token => token.Use == TokenUse.Api && token.WhyNot(clock.GetUtcNow()) is null);
+        var text = string.Concat(valid.Select(token => $"{token.Hash} {(token.ExpiresAt ?? DateTimeOffset.MaxValue).ToUnixTimeSeconds()}\n"));
+        if (text == Read()) return;
+        try
+        {
+            // First, so that a full disk leaves no revoked token behind.
+            if (File.Exists(path)) File.Delete(path);
+            if (text.Length == 0) return;
+            PrivateFile.CreateFolder(Path.GetDirectoryName(path)!);
+            PrivateFile.Write(path, text);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Callers are then referred to the log.
+        }
+    }
+
+    public bool Accepts(string? text) => Token.TryParse(text, out var token, out _) && Read().Split('\n').Any(line =>
+        line.Split(' ') is [var hash, var expiry] && token.Matches(hash)
+        && long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds) && clock.GetUtcNow().ToUnixTimeSeconds() < seconds);
+
+    private string Read()
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllText(path) : "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}

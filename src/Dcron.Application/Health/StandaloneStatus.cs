@@ -1,0 +1,48 @@
+using Dcron.Application.Alerts;
+using Dcron.Core.Findings;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Application.Health;
+
+/// <summary>Why a node runs only its plain crontab lines, as findings and as an outage. Thread-safe.</summary>
+public sealed class StandaloneStatus(string node) : IOutageProbe
+{
+    private const string Retries = "Plain crontab lines keep running, and the node retries at least once a minute.";
+
+    private volatile Failure latest = new(NodeExitCode.Internal, "");
+
+    /// <summary>No other node knows the cause.</summary>
+    public bool IsSpokesman => true;
+
+    /// <param name="code">With which a node without crontabs would have exited.</param>
+    public void Set(NodeExitCode code, string cause) => latest = new(code, NodeProblems.Shorten(Redaction.HideInText(cause)));
+
+    /// <param name="hasDetails">False for a caller who cannot be authenticated, and learns only the kind of failure.</param>
+    public HealthReport Report(bool hasDetails)
+    {
+        var (code, cause) = latest;
+        var (name, summary) = code switch
+        {
+            NodeExitCode.Store => ("store-unusable", "cannot use its store or data directory"),
+            NodeExitCode.Configuration => ("configuration-invalid", "has an invalid configuration or certificate"),
+            _ => ("not-joined", "cannot join its cluster"),
+        };
+        var remedy = hasDetails
+            ? $"Fix the cause, and restart the node if you change the address of a port or store. {Retries}"
+            : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now. {Retries}";
+        var root = new Finding("scheduler", name, Severity.Critical, hasDetails ? Describe(cause) : $"This node {summary}, so it runs no cluster jobs", remedy);
+        if (hasDetails) root = root.OfNodes(node);
+        var effect = root with { Code = "not-joined", Cause = "This node has not joined its cluster", Remedy = "" };
+        return new HealthReport(code == NodeExitCode.Store ? [root with { Check = "store" }, effect] : [root]);
+    }
+
+    public Task<Outage> LookAsync(CancellationToken cancel)
+    {
+        var (code, cause) = latest;
+        return Task.FromResult(new Outage(Describe(cause), code == NodeExitCode.Store ? Describe(cause) : null, null) { IsConfirmed = true });
+    }
+
+    private string Describe(string cause) => $"Node {node} runs only its plain crontab lines. {cause}";
+
+    private sealed record Failure(NodeExitCode Code, string Cause);
+}

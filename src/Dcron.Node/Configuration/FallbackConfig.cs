@@ -1,0 +1,155 @@
+using System.Collections;
+using System.Net;
+using Akka.Configuration;
+using Dcron.Application.Access;
+using Dcron.Application.Alerts;
+using Dcron.Node.Certificates;
+using Dcron.Node.Hocon;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>
+/// Builds the settings on which a node runs its crontabs, and reports the error, while its configuration is invalid. They never run its cluster part.
+/// Each section comes from the current configuration if it is valid there, and otherwise from the <see cref="LastValidSettings"/>.
+/// </summary>
+internal sealed class FallbackConfig
+{
+    public const string ConnectorsKey = "dcron.executor.connectors";
+
+    private const string Origin = "fallback", Tls = "dcron.http.tls", Trust = "dcron.trust";
+
+    // What runs, and with which restrictions. Older values could run what the operator has just removed or forbidden.
+    private static readonly string[] Own = ["dcron.crontabs", "dcron.executor", ConfigLayers.DataDirKey, TrustSettings.RolesKey];
+
+    private static readonly string[] Replaceable =
+    [
+        AlertSettings.Section, "dcron.log", "dcron.scheduler", "dcron.cluster.name", TrustSettings.NameKey, "dcron.node.drain-timeout", "dcron.http.host",
+        "dcron.http.port", "dcron.http.public-url", "dcron.auth.mode", NodePorts.ProbeHostKey, NodePorts.ProbePortKey, $"{NodeAddress.Remoting}.port",
+    ];
+
+    // The executor derives from these which key files and credential variables it keeps from jobs.
+    private static readonly string[] Credentials = [Trust, Tls, "dcron.postgresql", "dcron.history", "akka.persistence"];
+
+    // A problem with one of these is about the files that it names.
+    private static readonly string[] FileKeys = [$"{Tls}.certificate", TrustSettings.ClusterKey, TrustSettings.CertificateKey, ConnectorsKey];
+
+    private readonly List<string> invalid;
+    private readonly List<Setting> given;
+    private readonly List<Setting> lastValid;
+    private readonly LastValidSettings? saved;
+    private readonly bool isParsed;
+
+    private FallbackConfig(ConfigException error, IReadOnlyCollection<string> files, List<Setting> overlays)
+    {
+        var current = Try(() => GivenSettings.Of(files, overlays, []));
+        List<Setting> readable = current ?? [.. files.SelectMany(file => Try(() => HoconFile.Load(file)) ?? []), .. overlays];
+        var dataDir = ConfigLayers.DataDirOf(CrontabKeys.WithWritableDataDir(readable, []));
+        isParsed = current is not null;
+        // A file that cannot be parsed may be the node.conf of the data directory.
+        if (!isParsed) dataDir = files.Select(file => Path.GetDirectoryName(Path.GetFullPath(file))!).Prepend(dataDir).FirstOrDefault(IsOfTheseFiles) ?? "";
+        saved = dataDir.Length > 0 ? LastValidSettings.Read(dataDir) : null;
+        invalid = isParsed ? [.. error.Problems.Select(problem => problem.Field).Except(FileKeys)] : [];
+        given = [.. current ?? [.. saved?.Settings ?? [], .. overlays], Set(ConfigLayers.DataDirKey, dataDir)];
+        lastValid = [.. saved?.Settings ?? [], .. (saved is null ? given : overlays).Where(setting => !invalid.Contains(setting.Path))];
+
+        bool IsOfTheseFiles(string folder) => LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.FingerprintOf(files, folder);
+    }
+
+    /// <summary>Null: the node has not watched crontabs before, watches none now, or the error may concern its crontabs.</summary>
+    public static NodeConfig? For(
+        ConfigException error, IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null) =>
+        Try(() => new FallbackConfig(error, files, NodeConfig.OverlaysOf(options, environment)).Build(host));
+
+    private NodeConfig? Build(HostIdentity? host)
+    {
+        if ((!isParsed && saved is null) || Concerns("crontabs", "executor", "allow")) return null;
+        var all = new Settings();
+        all.Set(ConfigLayers.Defaults.Concat(given));
+        var (trust, https) = Certificates(all);
+        var name = all.Find(TrustSettings.NameKey)?.Text is { Length: > 0 } known && !Concerns("node") ? known : saved?.Name;
+        if (Read(name, host) is not { Crontabs.WatchesAny: true } config || !Directory.Exists(config.CrontabFolder)) return null;
+
+        // The operator may be asking for more protection than the last valid settings have, so the port then stays local and tells no details.
+        var isInDoubt = !isParsed || Concerns("http", "auth", "trust", "security");
+        var needsTls = AsksForTls(given) || (isInDoubt && AsksForTls(lastValid));
+        var credentials = new Settings();
+        credentials.Set(lastValid.Concat(given).Where(setting => Credentials.Any(section => HoconPath.IsUnder(setting.Path, section))));
+        return config with
+        {
+            IsFallback = true,
+            Hocon = ConfigurationFactory.ParseString(credentials.ToHocon()).WithFallback(config.Hocon),
+            Http = isInDoubt && !IPAddress.IsLoopback(config.Http.Address) ? new IPEndPoint(IPAddress.Loopback, config.Http.Port) : config.Http,
+            Access = new AccessSettings(config.Access.Required || TrustSettings.IsOn(all) || isInDoubt),
+            AllowInsecure = false,
+            TrustFiles = trust,
+            HttpsFiles = https,
+            LacksCertificate = needsTls && trust is null && https is null,
+        };
+    }
+
+    // A section that is still invalid steps down from the current settings to the last valid ones, and from those to the defaults.
+    private NodeConfig? Read(string? name, HostIdentity? host)
+    {
+        List<Setting>[] sources = [given, lastValid, []];
+        var steps = Replaceable.ToDictionary(section => section, section => Concerns(HoconPath.Split(section)[1]) ? 1 : 0);
+        List<Setting> unused = [Set("dcron.cluster.alone", "on"), Set("dcron.security.allow-insecure", "on"), Set(ConnectorsKey, "off")];
+        if (name is not null) unused.Add(Set(TrustSettings.NameKey, name));
+        while (true)
+        {
+            try
+            {
+                var chosen = steps.SelectMany(step => In(sources[step.Value], step.Key));
+                return NodeConfig.Of([.. Own.SelectMany(section => In(given, section)), .. chosen, .. unused], isDraft: false, host);
+            }
+            catch (ConfigException e)
+            {
+                var section = Array.Find(Replaceable, one => ConfigReload.IsIn(e.Problems[0].Field, one));
+                if (section is null || ++steps[section] == sources.Length) return null;
+            }
+        }
+    }
+
+    // Also by a misspelled section, such as dcron.exector, and without the leading dcron.
+    private bool Concerns(params string[] sections) => invalid.Exists(key => HoconPath.Split(key).Take(2).Any(word => NearestWord.Of(word, sections) != null));
+
+    private static (TrustFiles? Trust, CertificateFiles? Https) Certificates(Settings all)
+    {
+        var trust = new TrustSettings(all, []).Open();
+        List<Problem> problems = [];
+        if (new TrustSettings(all, problems).Https() is { } https && problems.Count == 0) return (trust, https);
+        if (trust is not null || all.Find(TrustSettings.ClusterKey)?.Text is not { Length: > 0 }) return (trust, null);
+
+        // The node's certificate is enough for HTTPS if another file of its directory is damaged.
+        var own = Path.Combine(TrustFiles.FolderIn(ConfigLayers.DataDirOf(all.All)), TrustFolder.NodeFile);
+        try
+        {
+            var files = new CertificateFiles(own, own);
+            files.Read();
+            return (null, files);
+        }
+        catch (TrustException)
+        {
+            return (null, null);
+        }
+    }
+
+    private static bool AsksForTls(List<Setting> settings) =>
+        In(settings, Tls).Concat(In(settings, Trust)).Any(setting => setting.Text?.Length > 0 && setting.Path != TrustSettings.LifetimeKey);
+
+    private static IEnumerable<Setting> In(List<Setting> settings, string section) => settings.Where(setting => ConfigReload.IsIn(setting.Path, section));
+
+    private static Setting Set(string path, string text) => new(path, text, null, Origin);
+
+    private static T? Try<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (ConfigException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System.Security.Cryptography;
+using System.Text;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>
+/// The machine after which a node without <c>dcron.node.name</c> is named. The data directory keeps its first host name, because pauses and
+/// the state of crontab lines belong to the node's name. A copy of that directory on another machine does not inherit the name.
+/// </summary>
+/// <param name="MachineId">Empty on a system without one. Null in a container, whose name follows its host: replicas may share a volume.</param>
+internal sealed record HostIdentity(string HostName, string? MachineId)
+{
+    public static HostIdentity Current => field ??= new(Environment.MachineName, IsContainer() ? null : Hash(LinesOf("/etc/machine-id")));
+
+    public static string FileIn(string dataDir) => Path.Combine(dataDir, "host-name");
+
+    public string NameIn(string dataDir) => KeptIn(dataDir) ?? HostName;
+
+    /// <exception cref="IOException"/>
+    /// <exception cref="UnauthorizedAccessException"/>
+    public void Keep(string dataDir)
+    {
+        if (MachineId is null || KeptIn(dataDir) is not null) return;
+        Directory.CreateDirectory(dataDir);
+        PrivateFile.Write(FileIn(dataDir), $"{HostName}\n{MachineId}\n");
+    }
+
+    private string? KeptIn(string dataDir) => LinesOf(FileIn(dataDir)) is [{ Length: > 0 } name, var machine] && machine == MachineId ? name : null;
+
+    // A container that is used like a virtual machine starts the node further from its process 1.
+    private static bool IsContainer() => Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null
+        || ((File.Exists("/.dockerenv") || File.Exists("/run/.containerenv")) && LinesOf("/proc/self/status").Any(line => line is "PPid:\t0" or "PPid:\t1"));
+
+    // machine-id(5) asks applications not to store the ID itself.
+    private static string Hash(string[] id) => id is [var first, ..] ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"dcron {first}"))) : "";
+
+    private static string[] LinesOf(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllLines(path) : [];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using Dcron.Application.Alerts;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>The configuration files of a node, as <c>--config</c> named them, and what they set.</summary>
+internal sealed record ConfigFiles(IReadOnlyCollection<string> Names, ImmutableArray<Setting> Settings);
+
+/// <summary>
+/// What the files of a node with crontabs set when they were last valid. The environment and <c>--set</c> are not stored, and of all secrets
+/// only those of the notification channels, which have to report the invalid configuration.
+/// </summary>
+/// <param name="Name">Of the node.</param>
+/// <param name="Fingerprint">See <see cref="FingerprintOf"/>.</param>
+internal sealed record LastValidSettings(string Name, string Fingerprint, ImmutableArray<Setting> Settings)
+{
+    private const string NameKey = "last-valid.name", FingerprintKey = "last-valid.fingerprint";
+
+    private static readonly string[] Guarded = ["crontabs", "executor", "include"];
+
+    // Executors keep jobs from naming this directory as their output file.
+    public static string FileIn(string dataDir) => Path.Combine(dataDir, "keys", "last-valid.conf");
+
+    /// <summary>Null: there are none, or they are damaged.</summary>
+    public static LastValidSettings? Read(string dataDir)
+    {
+        try
+        {
+            var all = HoconFile.Load(FileIn(dataDir)).ToLookup(setting => setting.Path is NameKey or FingerprintKey ? setting.Path : "");
+            return all[NameKey].FirstOrDefault()?.Text is { } name && all[FingerprintKey].FirstOrDefault()?.Text is { } fingerprint
+                ? new LastValidSettings(name, fingerprint, [.. all[""]])
+                : null;
+        }
+        catch (ConfigException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Stores them, or deletes them if the node no longer watches crontabs.</summary>
+    /// <exception cref="IOException"/>
+    /// <exception cref="UnauthorizedAccessException"/>
+    public static void Update(NodeConfig config)
+    {
+        if (config.Files is not { } files) return;
+        var path = FileIn(config.DataDir);
+        if (!config.Crontabs.WatchesAny)
+        {
+            if (Read(config.DataDir)?.Name == config.Name) File.Delete(path);
+            return;
+        }
+
+        var settings = new Settings();
+        settings.Set(files.Settings.Select(setting => IsNeededInFull(setting.Path) ? setting : Secrets.Hide(setting)));
+        settings.Set(NameKey, config.Name, path);
+        settings.Set(FingerprintKey, FingerprintOf(files.Names, config.DataDir), path);
+        var text = $"# Written by dcrond, to run its crontabs while its configuration is invalid. Do not edit.\n{settings.ToHocon()}";
+        if (File.Exists(path) && File.ReadAllText(path) == text) return;
+        PrivateFile.CreateFolder(Path.GetDirectoryName(path)!);
+        PrivateFile.Write(path, text);
+    }
+
+    /// <summary>
+    /// Covers the names of the files, and their text about what runs and with which restrictions. It needs no parser, so it shows whether an edit
+    /// that broke the syntax has also changed that text.
+    /// </summary>
+    public static string FingerprintOf(IEnumerable<string> files, string dataDir)
+    {
+        var text = files.Select(Path.GetFullPath).Append(NodeFile.In(dataDir)).SelectMany(path => GuardedLines(path).Prepend(path));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', text))));
+    }
+
+    private static bool IsNeededInFull(string path) => HoconPath.IsUnder(path, AlertSettings.Section) || HoconPath.IsUnder(path, "dcron.executor");
+
+    private static List<string> GuardedLines(string path)
+    {
+        var (lines, depth) = (new List<string>(), 0);
+        try
+        {
+            foreach (var line in File.ReadLines(path).Select(line => line.Trim()).Where(line => line is not ([] or ['#', ..] or ['/', '/', ..])))
+            {
+                if (depth == 0 && !Guarded.Any(word => line.Contains(word, StringComparison.Ordinal))) continue;
+                lines.Add(line);
+                depth = Math.Max(0, depth + line.Count(c => c is '{' or '[') - line.Count(c => c is '}' or ']'));
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A shipped file is not found under its bare name, and most nodes have no node.conf.
+        }
+
+        return lines;
+    }
+}

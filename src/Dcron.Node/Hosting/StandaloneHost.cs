@@ -1,0 +1,98 @@
+using System.Net.Sockets;
+using Dcron.Actors.Primitives;
+using Dcron.Api;
+using Dcron.Application.Access;
+using Dcron.Application.Alerts;
+using Dcron.Application.Health;
+using Dcron.Core.Nodes;
+using Dcron.Node.Certificates;
+using Dcron.Node.Configuration;
+using Dcron.Node.Telemetry;
+using Dcron.Node.Trust;
+using Serilog;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>
+/// Stands in for the cluster's host while that cannot start: it answers on the HTTP port, and notifies. The two never run at the same time.
+/// A node with neither the api nor the scheduler role does neither, as always; the cluster reports it as gone.
+/// </summary>
+internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outages, ILogger log) : IAsyncDisposable
+{
+    private StandaloneStatus? status;
+    private IHost? alerts;
+    private IDisposable? reloads;
+    private WebApplication? web;
+
+    public bool HoldsHttpPort => web is not null;
+
+    /// <inheritdoc cref="StandaloneStatus.Set"/>
+    public async Task ReportAsync(NodeConfig config, NodeExitCode code, string cause)
+    {
+        (status ??= new StandaloneStatus(config.Name)).Set(code, cause);
+        try
+        {
+            if (config.Has(NodeRoles.Api) || config.Has(NodeRoles.Scheduler)) alerts ??= await StartAlertsAsync(config, status);
+            if (config.Has(NodeRoles.Api) && !config.LacksCertificate) web ??= await TryListenAsync(config, status);
+        }
+        catch (Exception e)
+        {
+            // It must not end the crontab lines.
+            log.Error(e, "Cannot report that this node runs without its cluster: {Reason:l}", e.Message);
+        }
+    }
+
+    /// <summary>It starts again with the next report.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        reloads?.Dispose();
+        if (web is not null) await web.DisposeAsync();
+        if (alerts is not null) await alerts.StopAsync();
+        alerts?.Dispose();
+        (reloads, web, alerts) = (null, null, null);
+    }
+
+    private async Task<IHost> StartAlertsAsync(NodeConfig config, StandaloneStatus probe)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services
+            .AddSerilog(log)
+            .AddSingleton<IHostLifetime, NoSignals>()
+            .AddSingleton(TimeProvider.System)
+            .AddSingleton(config.ActorSettings)
+            .AddSingleton<IOutageProbe>(probe)
+            .AddOutageAlerts(config, outages);
+        var host = builder.Build();
+        var settings = host.Services.GetRequiredService<Reloadable<AlertSettings>>();
+        reloads = reloader.OfProcess.Subscribe(current => settings.Set(current.Alerts));
+        await host.StartAsync();
+        return host;
+    }
+
+    // The port or its certificate may be the very cause that is being reported.
+    private static async Task<WebApplication?> TryListenAsync(NodeConfig config, StandaloneStatus status)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            HttpsListener.Listen(kestrel, config);
+        });
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
+        WebApplication? app = null;
+        try
+        {
+            app = builder.Build();
+            var tokens = config.Access.Required ? new OfflineTokens(config.DataDir, TimeProvider.System) : null;
+            app.UseStandaloneApi(NodeHost.ApiSettingsOf(config), status, tokens);
+            await app.StartAsync();
+            return app;
+        }
+        catch (Exception e) when (e is IOException or SocketException or TrustException)
+        {
+            if (app is not null) await app.DisposeAsync();
+            return null;
+        }
+    }
+}
