@@ -53,11 +53,11 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
                 log.Information("The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name", host.HostName);
             if (local is null) return await RunInClusterAsync(config, null);
             await RunWithCrontabsAsync(config, local);
-            return NodeExitCode.Ok;
+            return Stopped(log);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            return ExitCodeOf(null, null, config, log);
+            return Stopped(log);
         }
         catch (Exception e)
         {
@@ -272,8 +272,14 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
                 log.Error("{End:l}: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).", EndOf(config));
                 return NodeExitCode.Downed;
             default:
-                log.Information("dcrond has stopped");
-                return NodeExitCode.Ok;
+                // Crontab lines stop after this.
+                return config.Crontabs.WatchesAny ? NodeExitCode.Ok : Stopped(log);
         }
+    }
+
+    private static NodeExitCode Stopped(ILogger log)
+    {
+        log.Information("dcrond has stopped");
+        return NodeExitCode.Ok;
     }
 }

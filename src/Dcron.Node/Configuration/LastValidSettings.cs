@@ -28,6 +28,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     /// <summary>Null: there are none, or they are damaged.</summary>
     public static LastValidSettings? Read(string dataDir)
     {
+        if (!File.Exists(FileIn(dataDir))) return null;
         try
         {
             var all = HoconFile.Load(FileIn(dataDir)).ToLookup(setting => setting.Path is NameKey or FingerprintKey ? setting.Path : "");
