@@ -33,6 +33,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         await UntilItRunsAsync();
         Assert.Matches(@"\nx +1 +1 +0 .*\ny +1 +1 +0 ", await DcronAsync("node list --role executor --group-by host"));
 
+        await CloneAsync(x);
         await TakeOverWhileWorkRunsAsync(first);
         await SleepUntilTakenOutAsync(y);
         await CrashAsync(y);
@@ -41,6 +42,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         await UntilLoggedAsync(y, "dcrond has stopped");
         await UntilUpAsync("x");
         await UntilItRunsAsync();
+        await UntilAsync("the clone is forgotten", async () => !await HasNameClashAsync());
 
         // Only what the sleep and the crash struck in the middle of its start.
         var unrun = await Runs.UnrunAsync(Asked, AllLogs);
@@ -54,6 +56,16 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         foreach (var node in nodes) await node.DisposeAsync();
         await Folders.DeleteAsync(folder);
     }
+
+    private async Task CloneAsync(TestNode original)
+    {
+        var ports = FreePorts.Next(2);
+        string[] settings = [$"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Asked.Port}"];
+        await using var clone = TestNode.Start(InProcessNode.Of, original.Name, ports[0], ports[1], $"{folder}/clone", settings, "executor.conf");
+        await UntilAsync("the clone is reported", HasNameClashAsync);
+    }
+
+    private async Task<bool> HasNameClashAsync() => $"{await Asked.GetAsync("/api/findings")}".Contains("name-clash", StringComparison.Ordinal);
 
     private async Task TakeOverWhileWorkRunsAsync(TestNode scheduler)
     {
