@@ -31,6 +31,7 @@ public sealed class StallWireSpec
                 new Alert(AlertKind.Stalled, "n1", At, "full"),
                 new Alert(AlertKind.Recovered, "n1", At, "after 1m") { Was = [AlertKind.Stalled] },
                 new Alert(AlertKind.Late, "backup", At, "late"),
+                new Alert(AlertKind.Skipped, "backup", At, "bad mode") { Reason = MissReason.LineInactive, IsOngoing = true },
                 new Alert(AlertKind.Paused, "backup", At, "failure guard"),
                 new Alert(AlertKind.Recovered, "backup", At, "deleted") { Was = [AlertKind.Paused, AlertKind.Skipped] },
             ],
@@ -40,6 +41,15 @@ public sealed class StallWireSpec
 
         Assert.All(stored.Alerts.SelectMany(alert => alert.Was.Append(alert.Kind)), kind => Assert.InRange(kind, 1, (int)AlertKind.Test));
         Assert.Equal(Shape.Of(entry), Shape.Of(Copy(entry)));
+    }
+
+    [Fact]
+    public void A_job_view_keeps_its_problem()
+    {
+        var job = Samples.All.Select(sample => sample.Value).OfType<JobFound>().First(shown => shown.Job is not null);
+        var shown = job with { Job = job.Job! with { Problem = new(MissReason.Hung, "it hangs") { Since = At } } };
+
+        Assert.Equal(shown.Job.Problem, Copy(shown).Job!.Problem);
     }
 
     private static T Copy<T>(T value)

@@ -1,4 +1,5 @@
 using Dcron.Core.Causes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Night;
 
