@@ -109,15 +109,16 @@ public static class OutcomeCheck
 
     // StartedThrough covers only due times of the job's own schedule. An executor gets its orders in the sequence of their planning.
     private static bool IsLaterRunRunning(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
-        job.Open.Where(other => other.Due > open.Due && !other.Forced).SelectMany(other => other.Attempts).Any(one =>
-            one.On == attempt.On && one.Id.Number == 1 && one.StartAt > attempt.StartAt && one.PlannedAt > attempt.PlannedAt
-            && context.StartOf(one.Id) is not null);
+        job.Open.Any(other => other.Due > open.Due && !other.Forced && IsRunning(other, context) && other.Attempts.Any(one =>
+            one.On == attempt.On && one.Id.Number == 1 && one.StartAt > attempt.StartAt && one.PlannedAt > attempt.PlannedAt));
+
+    private static bool IsRunning(OpenExecution open, IOutcomeContext context) => open.Attempts.Any(one => context.StartOf(one.Id) is not null);
 
     // That run is checked itself.
     private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
         OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null
         || (job.Definition.Overlap != OverlapPolicy.Allow && !open.Forced
-            && job.Open.Any(other => other.Id != open.Id && other.Attempts.Any(one => context.StartOf(one.Id) is not null)));
+            && job.Open.Any(other => other.Id != open.Id && IsRunning(other, context)));
 
     private static JobProblem? MissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {
