@@ -71,6 +71,20 @@ public sealed class FindingsApiSpec : ApiSpec
     }
 
     [Fact]
+    public async Task The_job_list_says_when_it_is_outdated()
+    {
+        Keep(Job("j"))(Client);
+        var endpoint = Host.Http.BaseAddress!.ToString();
+        Assert.Empty((await CliRun.OfAsync(["job", "list"], endpointVariable: endpoint)).Error);
+
+        Client.Projection.StaleSince = Now;
+        var list = await CliRun.OfAsync(["job", "list"], endpointVariable: endpoint);
+
+        Assert.Equal(0, list.ExitCode);
+        Assert.StartsWith("This list is outdated", list.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_cluster_warning_shows_on_the_badge_of_all_jobs_and_a_stall_on_every_badge()
     {
         Keep(Job("j"))(Client);

@@ -20,6 +20,7 @@ internal static partial class DkronWording
             "is damaged. Stop the node, move the file away (the history starts anew; no job is lost with it), or restore it from a backup"),
         ("cannot be written: the ", "cannot grow: the "),
         ("Free up space; writes resume automatically", "Make room; writing goes on by itself"),
+        ("Close any tool that has it open. Only one", "Only one"),
         ("can use a data directory: stop the other one, or give it its own dcron.data-dir",
             "may use a data folder: stop the other, or give it a dcron.data-dir of its own"),
 

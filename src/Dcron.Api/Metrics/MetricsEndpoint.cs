@@ -28,17 +28,24 @@ public static class MetricsEndpoint
         .AddView(instrument => instrument.Meter.Name == JobMeters.Name ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs } : null);
 
     /// <summary>For a node that has the job projection.</summary>
-    public static IServiceCollection AddJobMetrics(this IServiceCollection services) => services.AddHostedService(provider =>
+    public static IServiceCollection AddJobMetrics(this IServiceCollection services) => services.AddSingleton(provider =>
     {
         var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);
         var clock = provider.GetRequiredService<TimeProvider>();
         return new JobMeters(jobs, () => new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock), clock);
-    });
+    }).AddHostedService(provider => provider.GetRequiredService<JobMeters>());
 
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {
         var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
         if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true }) route.Open();
+        if (app.Services.GetService<JobMeters>() is { } meters) route.Add(endpoint => endpoint.RequestDelegate = Prepared(meters, endpoint.RequestDelegate!));
         return app;
     }
+
+    private static RequestDelegate Prepared(JobMeters meters, RequestDelegate scrape) => async http =>
+    {
+        await meters.PrepareAsync(http.RequestAborted);
+        await scrape(http);
+    };
 }

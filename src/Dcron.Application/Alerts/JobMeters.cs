@@ -19,31 +19,35 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     private static readonly TimeSpan KeepFor = TimeSpan.FromSeconds(10);
 
     private readonly Meter meter = new(Name);
+    private readonly Lazy<JobWarner> warner = new(createWarner);
     private volatile Sample? latest;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        var warner = createWarner();
-        meter.CreateObservableGauge("dcron.job.healthy", () => Read(warner).Health, unit: null,
+        _ = warner.Value;
+        meter.CreateObservableGauge("dcron.job.healthy", () => Read().Health, unit: null,
             "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it or drained its node.");
-        meter.CreateObservableGauge("dcron.job.last_success.timestamp", () => Read(warner).LastSuccess, "s",
+        meter.CreateObservableGauge("dcron.job.last_success.timestamp", () => Read().LastSuccess, "s",
             "Unix time at which an attempt last succeeded, by job_name.");
-        meter.CreateObservableGauge("dcron.job.last_duration", () => Read(warner).LastDuration, "s",
+        meter.CreateObservableGauge("dcron.job.last_duration", () => Read().LastDuration, "s",
             "Duration of the last attempt that succeeded, failed or timed out, by job_name.");
         return Task.CompletedTask;
     }
+
+    /// <summary>Reads the nodes. Without it, a scrape would judge jobs by the nodes of the previous one.</summary>
+    public Task PrepareAsync(CancellationToken cancel) => warner.Value.ReadBlockersAsync(cancel);
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => meter.Dispose();
 
-    private Sample Read(JobWarner warner)
+    private Sample Read()
     {
         if (latest is { } known && clock.GetElapsedTime(known.TakenAt) < KeepFor) return known;
 
         // Without a scheduler the state is unknown, and an old value would read as healthy.
         if (jobs.Current is not { Complete: true, StaleSince: null } picture) return new Sample(0, [], [], []);
-        var blockers = warner.LatestBlockers();
+        var blockers = warner.Value.LatestBlockers();
         return latest = new Sample(
             clock.GetTimestamp(),
             Measure(job => HealthOf(job, blockers.Find(job))),

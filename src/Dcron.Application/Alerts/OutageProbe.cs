@@ -32,7 +32,7 @@ public interface IOutageProbe
 
 /// <summary>Finds out whether scheduler and store are there.</summary>
 public sealed class OutageProbe(
-    ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? etcd = null) : IOutageProbe
+    ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? store = null) : IOutageProbe
 {
     // A cluster in which nothing is due writes nothing, and would not notice that its store is gone.
     private static readonly ExecutionQuery Nothing = new() { Job = JobId.Of("dcron-store-probe") };
@@ -54,7 +54,7 @@ public sealed class OutageProbe(
     public async Task<Outage> LookAsync(CancellationToken cancel)
     {
         var reading = options.IsScheduler ? ReadAsync(cancel) : Task.FromResult<string?>(null);
-        var warning = etcd?.Latest is { IsHealthy: false } health ? health.Description : null;
+        var warning = store?.Latest is { IsHealthy: false } health ? health.Description : null;
         try
         {
             var cluster = await client.ShowClusterAsync(cancel);

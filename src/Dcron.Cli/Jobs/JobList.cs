@@ -55,14 +55,20 @@ internal static class JobList
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)
     {
-        var rows = new List<string[]>();
-        await foreach (var job in jobs) rows.Add(Row(job.Value, new JobOutline(job.Json)));
+        var (rows, isStale) = (new List<string[]>(), false);
+        await foreach (var job in jobs)
+        {
+            rows.Add(Row(job.Value, new JobOutline(job.Json)));
+            isStale |= job.IsStale;
+        }
+
         string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning", "Source"];
         // Optional columns are dropped only from the end, so that each keeps its position.
         var columns = headings.Length - (rows.Exists(row => row[^1].Length > 0) ? 0 : rows.Exists(row => row[^2].Length > 0) ? 1 : 2);
         var grid = new Grid(headings[..columns]);
         foreach (var row in rows) grid.Add(row[..columns]);
         grid.Print(terminal);
+        if (isStale) terminal.Note("This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'.");
     }
 
     private static string[] Row(JobResponse job, JobOutline outline) =>

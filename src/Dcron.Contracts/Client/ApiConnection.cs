@@ -58,7 +58,7 @@ public sealed class ApiConnection : IDisposable
         var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
         if (!response.IsSuccessStatusCode) throw Refusal((int)response.StatusCode, bytes);
         var json = Parse(bytes) ?? throw Unavailable("returned a response that is not JSON; it does not seem to be a Dcron node.");
-        return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString() };
+        return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString(), IsStale = response.Headers.Contains("X-Dcron-Stale-Seconds") };
     }
 
     /// <summary>Posts to Dkron's API, whose refusals are plain text.</summary>
@@ -113,7 +113,7 @@ public sealed class ApiConnection : IDisposable
     {
         List<Response<T>> items = [];
         if (page.Json.Member("items") is { ValueKind: JsonValueKind.Array } array)
-            foreach (var item in array.EnumerateArray()) items.Add(new(this, item));
+            foreach (var item in array.EnumerateArray()) items.Add(new(this, item) { IsStale = page.IsStale });
         return items;
     }
 

@@ -20,4 +20,7 @@ public sealed class Response<T>
 
     /// <summary>The entity tag of a job's definition, for a conditional update.</summary>
     public string? ETag { get; internal init; }
+
+    /// <summary>The node answered with what it last heard, because the scheduler or its journal is unavailable.</summary>
+    public bool IsStale { get; internal init; }
 }

@@ -71,7 +71,7 @@ public static class JobFindings
             MissReason.UpstreamMissing => ("parents", Severity.Warning, "cannot run"),
             MissReason.Unreported => ("reports", Severity.Warning, "unreported"),
             MissReason.Hung => ("work", Severity.Warning, "overlapping"),
-            MissReason.NotStarted => ("work", Severity.Warning, "not starting"),
+            MissReason.NotStarted or MissReason.LimitFull => ("work", Severity.Warning, "not starting"),
             _ => ("work", Severity.Critical, "cannot run"),
         };
         var finding = new Finding(check, problem.Reason.Code(), severity, problem.Cause, problem.Reason.Remedy(job.Definition.Name.Value));

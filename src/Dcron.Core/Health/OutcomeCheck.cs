@@ -25,6 +25,8 @@ public interface IOutcomeContext
     /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.</summary>
     bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready);
 
+    bool IsLimited(JobDefinition job);
+
     /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
     TimeSpan NodeGrace(JobState job);
 
@@ -104,7 +106,9 @@ public static class OutcomeCheck
         var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsInQueue(attempt.Id.Node, SlotPools.Of(job.Definition.Work), ready);
         if (isQueued && !DueTimes.AreOutlasted(job.Definition, ready, context.Now)) return null;
         var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known ? known : $"node {attempt.Id.Node} has not reported a start";
-        return new(MissReason.NotStarted, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
+        var waitsForLimit = attempt.Phase == AttemptPhase.Unplaced && context.IsLimited(job.Definition) && context.NodeGrace(job) == TimeSpan.Zero;
+        var reason = waitsForLimit ? MissReason.LimitFull : MissReason.NotStarted;
+        return new(reason, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
     }
 
     // StartedThrough covers only due times of the job's own schedule. An executor gets its orders in the sequence of their planning.

@@ -3,9 +3,9 @@ namespace Dcron.Core.Health;
 /// <param name="IsCritical">The store cannot serve requests.</param>
 public sealed record StoreStatus(string Description, bool IsHealthy, bool IsCritical, string Remedy);
 
-/// <summary>The result of the latest check of this node's store. Reading it costs nothing.</summary>
+/// <summary>The result of the latest check of this node's store. Reading it never waits for the store.</summary>
 public sealed class StoreHealth(Func<StoreStatus?> latest)
 {
-    /// <summary>Null before the first check.</summary>
+    /// <summary>Null: there is nothing to report yet.</summary>
     public StoreStatus? Latest => latest();
 }

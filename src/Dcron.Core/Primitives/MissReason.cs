@@ -42,6 +42,9 @@ public enum MissReason
 
     /// <summary>An execution exists, but nothing reported its start.</summary>
     NotStarted,
+
+    /// <summary>An execution has waited for a concurrency limit while further due times came.</summary>
+    LimitFull,
     Hung,
 
     /// <summary>The job was scheduled far beyond the present time, which a due time must not repeat.</summary>
@@ -73,7 +76,8 @@ public static class MissReasons
         MissReason.LineInactive => "Correct the crontab, or remove the line.",
         MissReason.Unreported => "Check that dcrond runs there and can reach the cluster. Read its log, then restart it.",
         MissReason.NoRecord => "Check the logs of the job's node and of the active scheduler. If it continues, restart them.",
-        MissReason.NotStarted => "Run 'dcron doctor' for the state of its node and the limits. If it reports no other cause, restart the node.",
+        MissReason.NotStarted => "If 'dcron doctor' reports its node as stalled, follow that remedy. Otherwise read the node's log, and restart it.",
+        MissReason.LimitFull => "Find the runs that hold the limit with 'dcron job list --state running'. Kill one, or raise the limit in dcron.limits.",
         MissReason.Hung => $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
         MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
         _ => $"Run 'dcron job why {job}' for its latest due times.",

@@ -78,6 +78,8 @@ internal static class SchedulerReasons
         new("a calendar of the job was changed{when*}", "one of the job's calendars was changed{when}"),
 
         // Nodes.
+        new("no eligible node: no executor is up", "no eligible node: no executor is up and undrained"),
+        new("no eligible node: no node with this crontab line is up ({nodes*})", "no eligible node: no node with this line is up and undrained ({nodes})"),
         new("no eligible node: {why!}", "no eligible node: {why}"),
         new("none of {count} executors has {tags*}; install dcron-connectors beside dcrond, or name its folder in "
                 + "dcron.executor.connectors, and restart the node",

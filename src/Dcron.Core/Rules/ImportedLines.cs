@@ -19,11 +19,13 @@ public static class ImportedLines
         job.Work is ShellWork { Command: { } command } ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal)) : null;
 
     /// <param name="imported">An ordinary job with the same <see cref="KeyOf"/>.</param>
-    public static Duplication Compare(JobDefinition line, JobState imported, LineSite site)
+    public static Duplication Compare(JobDefinition line, JobState imported, LineSite site, DateTimeOffset now)
     {
         var job = imported.Definition;
         // Pausing the imported jobs is the documented way back to a crontab.
         if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } }) return Duplication.None;
+        // The node must hear of a job that starts soon before it arms the same due time.
+        if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold) return Duplication.None;
         var user = ((ShellWork)job.Work).User;
         if (user is not null && user != ((ShellWork)line.Work).User) return Duplication.None;
         var source = job.Labels.GetValueOrDefault(ImportRecord.SourceLabel, "");

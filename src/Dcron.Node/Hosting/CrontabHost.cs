@@ -31,6 +31,8 @@ internal sealed class CrontabHost : IAsyncDisposable
         {
             if (CrontabHosting.ReleaseLocalShims(config.ActorSettings, folder))
                 log.Warning("This node has stopped watching crontabs. Lines that were running continue, but their results will not be recorded");
+            else if (LastValidSettings.Read(config.DataDir)?.Name == config.Name)
+                log.Warning("This node has stopped watching crontabs, because dcron.crontabs names none. Their lines no longer run");
             return null;
         }
 

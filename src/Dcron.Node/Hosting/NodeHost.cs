@@ -38,6 +38,7 @@ using Dcron.Node.Trust;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
 using Dcron.Ui;
 using Microsoft.Extensions.Hosting.Systemd;
 using Serilog;
@@ -132,6 +133,8 @@ internal static partial class NodeHost
         if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
             builder.Services.AddSingleton(services => new StoreHealth(
                 () => EtcdStatus.Of(EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth, config.Etcd.Managed?.Known)));
+        else if (SqliteFolder.HealthOf(config.Storage) is { } files)
+            builder.Services.AddSingleton(files);
     }
 
     /// <summary>Only where the node was built with Petabridge.Cmd.</summary>

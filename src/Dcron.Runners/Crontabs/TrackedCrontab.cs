@@ -21,6 +21,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
     private long lookedUpAt;
     private uint? lastUid;
     private string? readError;
+    private bool isDirectoryMissing;
     private List<string> problems = [];
 
     public WatchedFile File { get; private set; } = file;
@@ -41,14 +42,16 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public bool HasResult => accepted is not null || readError is not null;
 
-    public bool IsGone => accepted is { Entry: null } && pending is null && readError is null;
+    public bool IsGone => accepted is { Entry: null } && pending is null && readError is null && !isDirectoryMissing;
 
     /// <summary>It is missing or empty, and its lines are kept in case a writer is replacing it.</summary>
     public bool IsVanishing => pending is { Content: [], LooksUnfinished: true };
 
+    private string? Folder => Path.GetDirectoryName(File.Path);
+
     public void AcceptVanishing()
     {
-        (accepted, pending) = (pending, null);
+        (accepted, pending, Memory) = (pending, null, WatchedMemory.None);
         Read(accepted!);
     }
 
@@ -60,7 +63,8 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
         {
             var stable = Poll(isFirstScan);
             readError = null;
-            if ((stable ?? accepted) is not { } snapshot || (stable is null && zone == File.TimeZone && !HasAccountAppeared())) return false;
+            if ((stable ?? accepted) is not { } snapshot) return false;
+            if (stable is null && zone == File.TimeZone && !HasAccountAppeared() && !HasDirectoryAppeared()) return false;
             File = File with { TimeZone = zone };
             Read(snapshot);
             accepted = snapshot;
@@ -92,6 +96,14 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
     {
         lookups.Clear();
         (IsRead, Added) = (false, []);
+        // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed deployment.
+        isDirectoryMissing = snapshot.Entry is null && Memory.Lines.Count > 0 && !Directory.Exists(Folder);
+        if (isDirectoryMissing)
+        {
+            (Lines, problems) = ([], [$"{File.Path}: the file does not run: {Folder} does not exist; restore it, or create it empty to remove the jobs"]);
+            return;
+        }
+
         if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
         {
             (Lines, Memory, problems) = ([], WatchedMemory.None, File.IsStandalone ? [$"{File.Path}: the file does not exist"] : []);
@@ -134,6 +146,8 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
         lookedUpAt = clock.GetTimestamp();
         return uid;
     }
+
+    private bool HasDirectoryAppeared() => isDirectoryMissing && pending is null && Directory.Exists(Folder);
 
     private bool HasAccountAppeared()
     {

@@ -1,3 +1,4 @@
+using Dcron.Core.Health;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Microsoft.Data.Sqlite;
@@ -36,6 +37,16 @@ public sealed class SqliteFolder(string dataDir)
     /// <summary>For as long as a node runs: a connection that stays open, by which a copy knows of it. Null: it is not on these files.</summary>
     public static IDisposable? Hold(StorageOptions config) =>
         IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal) ? folder.Open("PRAGMA schema_version") : null;
+
+    /// <summary>A node keeps writing to a deleted journal, so only this can warn before a restart loses the jobs. Null: it is not on these files.</summary>
+    public static StoreHealth? HealthOf(StorageOptions config)
+    {
+        var journal = new SqliteFolder(config.DataDir).Journal;
+        if (!IsUsedBy(config) || !File.Exists(journal)) return null;
+        return new StoreHealth(() => File.Exists(journal) ? null : new StoreStatus(
+            $"{journal} was deleted or moved, so a restart would lose all jobs", IsHealthy: false, IsCritical: false,
+            "Save them now with 'dcron export --full', then restart the node and run 'dcron import'."));
+    }
 
     /// <summary>The journal, which no node can open until this is closed.</summary>
     /// <exception cref="StartException">A node has it.</exception>

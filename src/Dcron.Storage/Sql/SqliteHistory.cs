@@ -149,7 +149,8 @@ internal sealed class SqliteHistory : HistoryDatabase
         // SQLITE_FULL
         13 => "cannot be written: the disk is full. Free up space; writes resume automatically.",
         // SQLITE_BUSY, SQLITE_LOCKED
-        5 or 6 => "is locked by another process. Only one dcrond can use a data directory: stop the other one, or give it its own dcron.data-dir.",
+        5 or 6 => "is locked by another process. Close any tool that has it open. "
+            + "Only one dcrond can use a data directory: stop the other one, or give it its own dcron.data-dir.",
         _ => $"failed: {fault.Message}",
     };
 

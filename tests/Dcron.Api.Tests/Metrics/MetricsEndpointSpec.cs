@@ -1,5 +1,13 @@
 using System.Diagnostics.Metrics;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Api.Metrics;
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,5 +35,24 @@ public sealed class MetricsEndpointSpec
         Assert.Equal("text/plain", response.Content.Headers.ContentType!.MediaType);
         Assert.Matches("""dkron_job_executions_succeeded_total\{[^}]*job_name="backup"[^}]*\} 3""", text);
         Assert.Contains("""service_name="dcron",service_instance_id="n1" """.TrimEnd(), text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_first_scrape_already_knows_that_no_node_can_run_a_job()
+    {
+        var (client, name) = (new FakeClient(), JobId.Of("stranded"));
+        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() };
+        client.Keep(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+        client.Nodes = [new("a", "", ["api"], job.Target.Tags, "up", 0, 0, 0, TimeSpan.Zero)];
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        builder.Services.AddDcronMetrics("n1").AddJobMetrics().AddSingleton(TimeProvider.System)
+            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection).AddKeyedSingleton<IDcronClient>(Unguarded.Key, client);
+        await using var app = builder.Build().MapDcronMetrics();
+        await app.StartAsync();
+        using var http = new HttpClient();
+
+        Assert.Matches(@"dcron_job_healthy\{[^}]*stranded[^}]*\} 0", await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics")));
     }
 }

@@ -216,7 +216,7 @@ public sealed class AlertLifecycleSpec
         story.Play(".").Job = story.Job with { IsSettled = true };
 
         Assert.Equal(["1 c: j is not running", "4 c: j recovered"], story.Play(".").Sent);
-        Assert.StartsWith("it has not started. Run 'dcron doctor'", story.Messages[0].Alerts[0].Cause, StringComparison.Ordinal);
+        Assert.StartsWith("it has not started. If 'dcron doctor'", story.Messages[0].Alerts[0].Cause, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -47,7 +47,24 @@ public sealed class ImportedLinesSpec
         var imported = new JobState { Definition = job, Revision = 1, CreatedAt = default, UpdatedAt = default, Cursor = default };
         var site = new LineSite(Node, "web1", isOnlyNode, hasOtherAccounts);
 
-        Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site));
+        Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, default));
+    }
+
+    [Theory]
+    [InlineData(-3600, Duplication.None)]
+    [InlineData(-30, Duplication.Certain)]
+    [InlineData(3599, Duplication.Certain)]
+    [InlineData(3600, Duplication.None)]
+    public void An_import_replaces_a_line_only_in_its_active_period(int seconds, Duplication expected)
+    {
+        const string text = "@daily ./backup.sh";
+        var start = DateTimeOffset.UnixEpoch;
+        var job = Import(text, "alice") with { StartsAt = start, ExpiresAt = start.AddHours(1) };
+        job = job with { Labels = job.Labels.Add(ImportRecord.SourceLabel, AlicesFile) };
+        var imported = new JobState { Definition = job, Revision = 1, CreatedAt = default, UpdatedAt = default, Cursor = default };
+        var site = new LineSite(Node, "web1", IsOnlyNode: true, HasOtherAccounts: false);
+
+        Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site, start.AddSeconds(seconds)));
     }
 
     private static JobDefinition Import(string text, string? user) =>

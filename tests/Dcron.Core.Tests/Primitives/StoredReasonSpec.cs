@@ -14,6 +14,7 @@ public sealed class StoredReasonSpec
 {
     [Theory]
     [InlineData("it ran longer than its timeout", "exceeded its timeout")]
+    [InlineData("no eligible node: no executor is up", "no eligible node: no executor is up and undrained")]
     [InlineData(SavedJobs.SkipReason, "the job was restored from a backup that has no record of this due time; it may have run before the restore")]
     [InlineData("no record yet; it may still be written", "no record yet; it may still be written, unless it predates a restore from backup")]
     [InlineData("the node stopped before it had ended", "the node was shut down while the attempt was running")]

@@ -242,7 +242,11 @@ internal sealed partial class FakeClient : IDcronClient
     public int PartitionsDown { get; set; }
 
     // As the real one: it answers without a scheduler.
-    public Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) => Task.FromResult(Nodes);
+    public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
+    {
+        await Task.Yield();
+        return Nodes;
+    }
 
     /// <summary>What was done to nodes, as one line each.</summary>
     public ConcurrentQueue<string> Departures { get; } = new();

@@ -37,6 +37,24 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.True(machine.Last is { Inactive: [], Problems: [] });
     }
 
+    [Theory]
+    [InlineData("mv away app", "a")]
+    [InlineData("mkdir app", "")]
+    public async Task Keeps_the_jobs_of_a_missing_directory_as_inactive_also_across_a_restart(string remedy, string commands)
+    {
+        machine.Write("app/jobs", "@daily root a\n");
+        machine.Settle();
+
+        await ShellAsync("mv app away");
+        Assert.Equal("", machine.Settle());
+        Assert.Contains("app does not exist", Assert.Single(machine.Last.Inactive).Cause, StringComparison.Ordinal);
+        Assert.Single(machine.Start().Inactive);
+
+        await ShellAsync(remedy);
+        Assert.Equal(commands, machine.Settle());
+        Assert.True(machine.Last is { Inactive: [], Problems: [] });
+    }
+
     [Fact]
     public async Task Follows_the_swapped_link_of_a_ConfigMap_with_equal_size_and_time()
     {

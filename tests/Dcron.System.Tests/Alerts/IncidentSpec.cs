@@ -92,7 +92,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         Assert.Matches("status +(degraded|unhealthy)", (await CliRun.OfAsync(["status"], endpointVariable: worker.Http.BaseAddress!.ToString())).Out);
         (string Address, string Name, string Says)[] views =
         [
-            ("wall", "wall", "KeyError: 'CHF'"), ("", "overview", "Exceeded max duration"), ("night?when=1h", "report", "reindex is taking too long"),
+            ("wall", "wall", "KeyError: 'CHF'"), ("", "overview", "expected at most 5s"), ("night?when=1h", "report", "reindex is taking too long"),
             ("jobs?q=reindex", "jobs", "Exceeded max duration"), ("alerts", "alerts", "No space left"), ("jobs/reindex", "job", "Running; failing"),
         ];
         foreach (var (address, name, says) in views)

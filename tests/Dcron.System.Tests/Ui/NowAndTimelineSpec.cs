@@ -27,7 +27,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         var badly = page.Named(AriaRole.Region, "Failed or skipped since yesterday");
         await Assertions.Expect(badly.GetByText("exit code 7")).ToBeVisibleAsync();
         await Assertions.Expect(badly.GetByText("'now-broken' failed, so 'now-behind' did not run")).ToBeVisibleAsync();
-        await Assertions.Expect(page.Page.Locator(".grid h2").First).ToHaveTextAsync("Failed or skipped since yesterday");
+        await Assertions.Expect(page.Page.Locator(".grid h2:not(.findings h2)").First).ToHaveTextAsync("Failed or skipped since yesterday");
         await page.ShootAsync("now-busy");
 
         using var stop = await node.Http.DeleteAsync("/api/jobs/now-slow");

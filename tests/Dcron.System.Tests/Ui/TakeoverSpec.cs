@@ -14,13 +14,15 @@ public sealed class TakeoverSpec(UiCluster ui)
         await using var onOther = await ui.OpenAsync("nodes", node: other);
         await using var onOld = await ui.OpenAsync("nodes", node: old);
         onOld.MayComplain = true;
-        var badge = onOther.Page.Locator("header a[href=cluster]");
-        await Assertions.Expect(badge).ToContainTextAsync(old.Name);
+        var badge = onOther.Page.Locator("header a[title^='Active scheduler:']");
+        var oldBadge = onOther.Page.Locator($"header a[title^='Active scheduler: {old.Name} ']");
+        await Assertions.Expect(oldBadge).ToBeVisibleAsync();
 
         await old.TerminateAsync();
         try
         {
-            await Assertions.Expect(badge).Not.ToContainTextAsync(old.Name);
+            await Assertions.Expect(oldBadge).ToBeHiddenAsync();
+            await Assertions.Expect(badge).ToBeVisibleAsync();
             await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeVisibleAsync();
         }
         finally

@@ -101,7 +101,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
             foreach (var line in equal)
             {
                 var found = from id in imports
-                            let kind = ImportedLines.Compare(line, partition.Jobs.Find(id)!, site)
+                            let kind = ImportedLines.Compare(line, partition.Jobs.Find(id)!, site, now)
                             where kind != Duplication.None
                             select new Duplicate(line, id, kind, Yields: kind == Duplication.Certain || (kind == Duplication.UnknownMachine && isOnOneMachine));
                 if (found.MaxBy(duplicate => duplicate.Yields) is { } best) yield return best;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
@@ -71,6 +72,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     public bool IsWorking(string node) => Targeting.Find(partition.Nodes.Eligible, node) is not null;
 
     public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) => partition.Sampler.IsInQueue(node, pool, ready);
+
+    public bool IsLimited(JobDefinition job) => partition.Slots.IsLimited(job);
 
     public TimeSpan NodeGrace(JobState job) =>
         partition.Nodes.Eligible.Any(node => Targeting.Matches(job.Definition.Demand, node)) ? TimeSpan.Zero : partition.Settings.NoNodeGrace;

@@ -1,0 +1,54 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.Health;
+
+/// <summary>The job is due each minute, and its run of 60 s has not started.</summary>
+public sealed class OutcomeCheckSpec
+{
+    [Theory]
+    [InlineData(74, AttemptPhase.Armed, false, null)]
+    [InlineData(75, AttemptPhase.Armed, false, MissReason.NotStarted)]
+    [InlineData(239, AttemptPhase.Armed, true, null)]
+    [InlineData(240, AttemptPhase.Armed, true, MissReason.NotStarted)]
+    [InlineData(239, AttemptPhase.Unplaced, false, null)]
+    [InlineData(240, AttemptPhase.Unplaced, false, MissReason.LimitFull)]
+    public void A_queue_or_limit_excuses_a_wait_for_fewer_than_three_due_times(int now, AttemptPhase phase, bool isInQueue, MissReason? expected)
+    {
+        var job = Story.Of(Story.Definition("* * * * *")).At(50).Plan().Job;
+        var open = Assert.Single(job.Open);
+        job = job with { Open = [open with { Attempts = [open.Attempts[0] with { Phase = phase }] }] };
+
+        var problem = OutcomeCheck.Find(job, new Context(Story.Noon.AddSeconds(now), isInQueue), late: TimeSpan.FromSeconds(15));
+
+        Assert.Equal(expected, problem?.Reason);
+    }
+
+    private sealed record Context(DateTimeOffset Now, bool IsQueued) : IOutcomeContext
+    {
+        public DateTimeOffset Horizon => Now;
+
+        public DateTimeOffset? FirstUnsettled(JobState job) => null;
+
+        public DateTimeOffset? StartOf(AttemptId attempt) => null;
+
+        public bool IsWorking(string node) => true;
+
+        public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) => IsQueued;
+
+        public bool IsLimited(JobDefinition job) => true;
+
+        public TimeSpan NodeGrace(JobState job) => TimeSpan.Zero;
+
+        public string? WhyInactive(JobState job) => null;
+
+        public DateTimeOffset? SuspendedUntil(string node) => null;
+
+        public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) => "";
+    }
+}
