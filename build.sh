@@ -60,9 +60,7 @@ do_test() {
   case "$*" in vm | platforms | cron) exec bash "tests/$1/run.sh" ;; esac
   tune_runtime
   echo "Building the test runner."
-  # This starts the compiler server of all later builds, which is faster with few, large collections.
-  if ! DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-    dotnet build tests/Dcron.Suite "${build_options[@]}" --artifacts-path artifacts/suite --verbosity quiet; then
+  if ! dotnet build tests/Dcron.Suite "${build_options[@]}" --artifacts-path artifacts/suite --verbosity quiet; then
     echo "0 passed, 1 failed, 0 skipped"
     exit 1
   fi
