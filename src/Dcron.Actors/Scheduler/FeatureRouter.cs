@@ -37,6 +37,8 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
 
     public void Keep(StatusPart part) => status[part.Feature] = part;
 
+    public bool AwaitsStatusOf(SchedulerFeature feature) => !status.ContainsKey(feature.Name) && features.Contains(feature);
+
     public SchedulerShown AddStatus(SchedulerShown own) => status.Values.Aggregate(own, (shown, part) => part.AddTo(shown));
 
     private IEnumerable<SchedulerFeature> Recipients(object message) => features.Where(feature => feature.Accepts?.Invoke(message) == true);

@@ -202,6 +202,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
             case DownNodes m: TellPartitions(m); break;
             case ReadBackup { Part: BackupPart.Drains }: Sender.Tell(new BackupPage { Drains = state.Drains.Nodes }); break;
+            // Until the pauses have been read from the journal, the answer would claim that there are none.
+            case ShowScheduler when features.AwaitsStatusOf(PauseActor.Feature): Stash.Stash(); break;
             case ShowScheduler: Sender.Tell(Show()); break;
             case AskQueue m: Sender.Tell(Slots.Show(m, clock.Now())); break;
 
@@ -209,7 +211,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case PartitionUp m: OnPartitionUp(m); break;
             case PartitionDown m: OnPartitionDown(m); break;
             case SubscribeToFacts: features.Subscribe(Sender, Facts); break;
-            case StatusPart m: features.Keep(m); break;
+            case StatusPart m: features.Keep(m); Stash.UnstashAll(); break;
             case JournalNoted m: journals[m.Index] = m.Journal; break;
             case PauseAnswer: DeleteRollbackNotice(); break;
             case ParentsSaved m: follows.Take(m); TellFollowers(); break;

@@ -22,6 +22,8 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     private readonly Lazy<JobWarner> warner = new(createWarner);
     private volatile Sample? latest;
 
+    private Sample? Recent => latest is { } known && clock.GetElapsedTime(known.TakenAt) < KeepFor ? known : null;
+
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = warner.Value;
@@ -35,7 +37,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     }
 
     /// <summary>Reads the nodes. Without it, a scrape would judge jobs by the nodes of the previous one.</summary>
-    public Task PrepareAsync(CancellationToken cancel) => warner.Value.ReadBlockersAsync(cancel);
+    public Task PrepareAsync(CancellationToken cancel) => Recent is null ? warner.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -43,7 +45,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
 
     private Sample Read()
     {
-        if (latest is { } known && clock.GetElapsedTime(known.TakenAt) < KeepFor) return known;
+        if (Recent is { } known) return known;
 
         // Without a scheduler the state is unknown, and an old value would read as healthy.
         if (jobs.Current is not { Complete: true, StaleSince: null } picture) return new Sample(0, [], [], []);
