@@ -34,7 +34,7 @@ internal static class ClusterChecks
             : Finding.Ok("cluster", detail);
     }
 
-    // A pause is no fault, but whoever wonders why nothing runs may look here first.
+    // A pause is not a fault, but it explains why nothing runs.
     public static Finding Scheduler(ClusterView cluster) => Finding.Ok("scheduler", $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
         + (cluster.Pauses.IsEmpty ? "" : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.Covers))));
 

@@ -15,7 +15,7 @@ public static class HealthResponses
     public static FindingResponse ToResponse(this Finding finding) =>
         new(finding.Check, finding.Code, finding.Severity.ToString().ToLowerInvariant(), finding.Subject, finding.Cause, finding.Remedy, finding.Since);
 
-    /// <param name="hasDetails">False for a caller without a token, such as a load balancer, who is told no names.</param>
+    /// <param name="hasDetails">False for a caller without a token, such as a load balancer, which gets no names.</param>
     public static HealthResponse ToReadiness(this HealthReport report, bool hasDetails)
     {
         var checks = report.Findings.GroupBy(finding => finding.Check).ToDictionary(same => same.Key, same => ToCheck([.. same], hasDetails));
