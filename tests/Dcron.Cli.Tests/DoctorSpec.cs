@@ -18,6 +18,7 @@ public sealed class DoctorSpec
 
     [Theory]
     [InlineData(404, "versions +warning +this node runs an earlier release")]
+    [InlineData(404, "nodes +fail +no node has the executor role.*\nrestore +fail +Jobs may be missing")]
     [InlineData(503, "nodes +fail +No scheduler")]
     public async Task Shows_the_readiness_checks_of_a_node_that_has_no_findings(int status, string row)
     {
@@ -39,8 +40,16 @@ public sealed class DoctorSpec
 
     private static async Task<CliRun> RunAsync((int Status, string Body) findings)
     {
-        const string Ready = """{"status":"ok","checks":{"work":{"status":"warning","detail":"Stalled: a (slots-full)","critical":true}}}""";
-        await using var server = await FakeServer.StartAsync(request => request == "GET /api/findings" ? findings : (200, Ready));
+        const string Ready = """
+            {"status":"ok","checks":{"scheduler":{"status":"ok","detail":"a"},"work":{"status":"warning","detail":"Stalled: a (slots-full)","critical":true}}}
+            """;
+        await using var server = await FakeServer.StartAsync(request => request.Split('?')[0] switch
+        {
+            "GET /api/findings" => findings,
+            "GET /api/nodes" => (200, """{"items":[{"name":"a","roles":["scheduler"]}]}"""),
+            "GET /api/cluster" => (200, """{"pauses":[{"id":"all","by":"backup restore","reason":"restoring"}]}"""),
+            _ => (200, Ready),
+        });
         return await server.RunAsync("doctor");
     }
 }

@@ -4,6 +4,7 @@ using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Channels;
+using Dcron.Core.Findings;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -14,7 +15,6 @@ namespace Dcron.Actors.Backups;
 // cluster, everybody sees why, and the same restore, and no other, may go on from there.
 public sealed partial class ClusterBackups
 {
-    private const string Restorer = "backup restore";
     private const string Unfinished = "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
     private const string Unknown =
         "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs; otherwise it has finished, and jobs may run.";
@@ -51,7 +51,7 @@ public sealed partial class ClusterBackups
         return new Restored(contents, notes);
     }
 
-    private static bool IsOfRestore(PauseRule pause) => pause is { Label: null, By: Restorer };
+    private static bool IsOfRestore(PauseRule pause) => pause is { Label: null, By: ClusterFindings.Restorer };
 
     private static SetPause Asked(PauseRule pause) =>
         new(pause.Label, pause.Reason, pause.By, pause.Until) { At = pause.At, ByAdministrator = pause.ByAdministrator };
@@ -117,7 +117,7 @@ public sealed partial class ClusterBackups
         var (notes, kept) = (new List<string>(), new List<string>());
         try
         {
-            await PatientlyAsync(() => client.PauseJobsAsync(new SetPause(null, mark, Restorer, Until: null), cancel));
+            await PatientlyAsync(() => client.PauseJobsAsync(new SetPause(null, mark, ClusterFindings.Restorer, Until: null), cancel));
             foreach (var page in backup.ReadPages())
             {
                 await WriteSharedAsync(page, cancel);

@@ -12,7 +12,7 @@ public sealed partial class Heartbeat(
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var probe = services.GetRequiredService<OutageProbe>();
+        var probe = services.GetRequiredService<IOutageProbe>();
         using var timer = new PeriodicTimer(settings.Value.HeartbeatEvery, clock);
         using var reloads = settings.Subscribe(current => timer.Retime(current.HeartbeatEvery));
         do

@@ -13,9 +13,6 @@ internal static class ClusterChecks
 {
     private const string CheckStore = "Check the store (disk, database or etcd)";
 
-    // The author of the pause that a restore sets first and lifts last. It is stored, so every release uses this name.
-    private const string Restorer = "backup restore";
-
     /// <summary>For a check whose question got no answer.</summary>
     public static Finding Unanswered(string check, string why) => new(check, "no-response", Severity.Critical, why, check switch
     {
@@ -83,10 +80,8 @@ internal static class ClusterChecks
     public static IEnumerable<Finding> Pauses(ClusterView cluster) =>
         from pause in cluster.Pauses
         where pause.Label is null
-        select pause.By == Restorer
-            ? new Finding(
-                "restore", "restore-unfinished", Severity.Critical, $"Jobs may be missing, and all are paused: {pause.Reason}",
-                "Unless the restore is still running, repeat 'dcron backup restore' with the same file. Do not resume jobs before it has finished.")
+        select pause.By == ClusterFindings.Restorer
+            ? ClusterFindings.UnfinishedRestore(pause.Reason)
             : new Finding("pause", "all-paused", Severity.Warning, Describe(pause), "Run 'dcron cluster resume' to resume them.") { Since = pause.At };
 
     public static IEnumerable<Finding> Awaited(IEnumerable<AwaitedNode> nodes) =>

@@ -25,8 +25,7 @@ internal static class NodeChecks
     {
         if (nodes.FindAll(IsAway) is { Count: > 0 } away)
             return Warning("nodes", "node-unreachable", away, names => $"{names} cannot be reached", "Restart them, or check the network between the nodes.");
-        const string remedy = "Start a node with the executor role (akka.cluster.roles).";
-        return nodes.Exists(IsExecutor) ? null : new("nodes", "no-executor", Severity.Critical, "no node has the executor role, so jobs cannot run", remedy);
+        return nodes.Exists(IsExecutor) ? null : ClusterFindings.NoExecutor;
     }
 
     // A failed node disappears from the members once it is downed, so only the membership table shows that it is missing.

@@ -2,6 +2,8 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
+using Dcron.Core.Findings;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Doctor;
 
@@ -49,11 +51,29 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         {
             // A release before the list of findings, or a node that cannot check a token without a scheduler.
             var rows = (await api.GetHealthAsync(cancel)).Value.Checks.Select(check => RowOf(check.Key, check.Value)).ToList();
-            rows.Add(failure.Status == 404
-                ? CheckRow.Of("versions", "client-differs", "warning", "this node runs an earlier release, so only its readiness is checked", InstallMatching)
-                : CheckRow.Of("nodes", "no-response", "critical", failure.Message));
+            if (failure.Status == 404) rows.AddRange(await CheckEarlierReleaseAsync(api, rows, cancel));
+            else rows.Add(CheckRow.Of("nodes", "no-response", "critical", failure.Message));
             return new(rows, rows.Find(row => row.Status == CheckRow.Fail));
         }
+    }
+
+    // With readiness, these are all the checks that could fail in such a release, so scripts get the exit code that they got before.
+    private static async Task<List<CheckRow>> CheckEarlierReleaseAsync(DcronApiClient api, List<CheckRow> readiness, CancellationToken cancel)
+    {
+        var found = new List<Finding>();
+        var nodes = await api.ListNodesAsync(cancel: cancel);
+        if (!nodes.Any(node => node.Value.Roles.Contains(NodeRoles.Executor))) found.Add(ClusterFindings.NoExecutor);
+        if (readiness.Exists(row => row is { Check: "scheduler", Status: CheckRow.Good }))
+        {
+            var pauses = (await api.GetClusterAsync(cancel)).Value.Pauses.Where(pause => pause.By == ClusterFindings.Restorer);
+            found.AddRange(pauses.Where(pause => string.IsNullOrEmpty(pause.Label)).Select(pause => ClusterFindings.UnfinishedRestore(pause.Reason)));
+        }
+
+        return
+        [
+            .. found.Select(finding => CheckRow.Of(finding.Check, finding.Code, "critical", finding.Cause, finding.Remedy)),
+            CheckRow.Of("versions", "client-differs", "warning", "this node runs an earlier release, so some warnings are missing", InstallMatching),
+        ];
     }
 
     private static CheckRow RowOf(FindingResponse finding, string version) => finding is { Check: "versions", Severity: "ok" } && version != Version

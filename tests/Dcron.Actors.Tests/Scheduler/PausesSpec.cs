@@ -46,6 +46,16 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
+    public async Task The_first_status_after_a_takeover_has_the_pauses()
+    {
+        var scheduler = await StartAsync();
+        await SetAsync(scheduler, new SetPause(null, "", "", null));
+        await StopAsync(scheduler);
+
+        Assert.Single((await ShowAsync(StartScheduler())).Pauses);
+    }
+
+    [Fact]
     public async Task Refuses_a_pause_that_would_make_the_status_too_large_for_a_message()
     {
         var scheduler = await StartAsync();

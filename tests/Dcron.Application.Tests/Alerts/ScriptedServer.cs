@@ -34,7 +34,7 @@ internal sealed class ScriptedServer : IDisposable
         char[] body = [];
         while (await reader.ReadLineAsync() is { Length: > 0 } line)
             if (line.Split(": ") is ["Content-Length", var length]) body = new char[int.Parse(length)];
-        await reader.ReadBlockAsync(body);
+        if (body.Length > 0) await reader.ReadBlockAsync(body);
         var request = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(body));
         Received.Enqueue(request);
         var (head, text) = respond(request);

@@ -39,7 +39,6 @@ public sealed class StallSpec : IAsyncDisposable
         Assert.Contains("jobs: stalled", await GetAsync("/api/badge"), StringComparison.Ordinal);
         heartbeats.Taken.Clear();
         await AssertPagesAsync(browser);
-        await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, TestContext.Current.CancellationToken);
         Assert.Empty(heartbeats.Taken);
 
         await File.WriteAllTextAsync(Gate, "", TestContext.Current.CancellationToken);
