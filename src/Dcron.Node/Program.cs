@@ -1,5 +1,6 @@
 using System.Text;
 using Dcron.Actors.Settings;
+using Dcron.Core.Work;
 using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
@@ -26,6 +27,7 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
 {
     // First of all, because SIGHUP would end a node that is still reading its configuration. A verb, such as init, keeps the default action.
     using var hangUps = args is [] or [['-', ..], ..] ? new ReloadSignals() : null;
+    if (ProxyRules.NoProxyOf(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
     var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
     if (call.Ended is { } ended) return (int)ended;
 

@@ -22,7 +22,8 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
     }
 
     /// <summary>Ends when the notice was answered or given up. An answer that refuses it is final, unless it says that the receiver cannot now.</summary>
-    public async Task SendAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel)
+    /// <param name="beforeRetry">Lets the caller read again what the notice says.</param>
+    public async Task SendAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel, Func<Task>? beforeRetry = null)
     {
         var since = clock.GetTimestamp();
         for (var delay = TimeSpan.FromSeconds(1); await TryAsync(notice, execution, cancel) is { } failure; delay = delay * 2 < LongestDelay ? delay * 2 : LongestDelay)
@@ -34,6 +35,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
             }
 
             await Task.Delay(delay, clock, cancel);
+            if (beforeRetry is not null) await beforeRetry();
         }
     }
 

@@ -27,12 +27,8 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
     private long secondBegan;
 
     /// <param name="request">It must have content, or the library would send it again when its connection is closed.</param>
-    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, HttpWork work, TimeProvider clock, CancellationToken stop)
-    {
-        // The library also repeats a request that waits for 100 Continue.
-        var mayShare = !work.NewConnection && !request.Headers.NonValidated.Contains("Expect");
-        return (mayShare && CountsAsBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(request, stop);
-    }
+    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, HttpWork work, TimeProvider clock, CancellationToken stop) =>
+        (!work.NewConnection && CountsAsBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(request, stop);
 
     private static HttpMessageInvoker Invoker(SocketsHttpHandler handler, TimeSpan lifetime)
     {

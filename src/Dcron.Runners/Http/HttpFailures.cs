@@ -5,9 +5,19 @@ namespace Dcron.Runners.Http;
 /// <summary>Says why no answer came, in words for people.</summary>
 internal static class HttpFailures
 {
-    public static string Explain(HttpWork work, HttpRequestException fault)
+    /// <param name="proxy">As from <see cref="ProxyRules.NameOf"/>.</param>
+    public static string Explain(Uri url, string? proxy, HttpRequestException fault)
     {
-        var server = new Uri(work.Url).Authority;
+        // A connection is made to the proxy, which resolves the server's name.
+        if (proxy is not null && fault.HttpRequestError is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError)
+            return $"could not connect to the proxy {proxy} for {url.Authority}: {Innermost(fault)}; add the server to no_proxy if it needs none";
+        return Explain(url.Authority, fault) + Through(proxy);
+    }
+
+    public static string Through(string? proxy) => proxy is null ? "" : $" (through the proxy {proxy})";
+
+    private static string Explain(string server, HttpRequestException fault)
+    {
         return fault.HttpRequestError switch
         {
             HttpRequestError.NameResolutionError => $"the host of {server} was not found: {Innermost(fault)}",

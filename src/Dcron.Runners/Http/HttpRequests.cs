@@ -28,6 +28,8 @@ internal static class HttpRequests
         foreach (var (name, value) in HeadersOf(run)) AddDefault(request, name, value);
         // Without a body .NET would send a request again whose server closed the connection, and the work might be done twice.
         request.Content ??= new ByteArrayContent([]);
+        // It does the same while it waits for 100 Continue, and a server needs no such header.
+        request.Headers.Remove("Expect");
         if (url.UserInfo is not "") request.Headers.Authorization ??= Basic(url.UserInfo);
         return request;
     }

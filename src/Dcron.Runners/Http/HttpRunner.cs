@@ -22,9 +22,10 @@ public sealed class HttpRunner : IWorkRunner
     {
         var work = (HttpWork)run.Attempt.Work;
         run.Output.StreamTo(run.OutputFiles, run.Clock);
+        HttpRequestMessage? sent = null;
         try
         {
-            using var request = HttpRequests.Of(work, run);
+            using var request = sent = HttpRequests.Of(work, run);
             run.Rules.Allow.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.HostOf(request));
             if (work.Remark is { } remark) run.Output.Append(remark + "\n");
             if (work.Verbose) run.Output.Append(HttpHeads.Of(request, work));
@@ -40,7 +41,7 @@ public sealed class HttpRunner : IWorkRunner
         }
         catch (HttpRequestException fault)
         {
-            return RunEnd.Failed(HttpFailures.Explain(work, fault));
+            return RunEnd.Failed(HttpFailures.Explain(sent!.RequestUri!, ProxyOf(sent), fault));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -70,9 +71,11 @@ public sealed class HttpRunner : IWorkRunner
             return RunEnd.Failed($"the answer broke off after {body.Length} bytes: {HttpFailures.Innermost(fault)}", status);
         }
 
-        if (!IsExpected(work, status)) return RunEnd.Failed(Unexpected(work, status), status);
+        if (!IsExpected(work, status)) return RunEnd.Failed(Unexpected(work, status) + HttpFailures.Through(ProxyOf(response.RequestMessage)), status);
         return work.ExpectedBody is { } pattern ? Match(pattern, matched!, status) : RunEnd.Succeeded(status);
     }
+
+    private static string? ProxyOf(HttpRequestMessage? request) => request?.RequestUri is { } url ? ProxyRules.NameOf(HttpClient.DefaultProxy, url) : null;
 
     private static bool IsExpected(HttpWork work, int status) =>
         work.AnyStatus || (work.ExpectedStatus.IsDefaultOrEmpty ? status is >= 200 and < 300 : work.ExpectedStatus.Contains(status));

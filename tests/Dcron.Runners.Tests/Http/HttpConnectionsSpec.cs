@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
@@ -39,9 +38,8 @@ public sealed class HttpConnectionsSpec
 
         await SendAsync(work with { NewConnection = true });
         await SendAsync(work with { Tls = HttpTls.Default with { SkipVerify = true } });
-        await SendAsync(work with { Headers = ImmutableSortedDictionary<string, string>.Empty.Add("Expect", "100-continue") });
 
-        Assert.Equal(before + 3, server.Connections);
+        Assert.Equal(before + 2, server.Connections);
     }
 
     [Theory]
@@ -62,6 +60,30 @@ public sealed class HttpConnectionsSpec
         static Task DropAsync(OneAnswerServer.Request request, Stream to) =>
             request.Line.Contains("/drop", StringComparison.Ordinal) ? to.DisposeAsync().AsTask() : AnswerAsync(request, to);
     }
+
+    [Theory]
+    [InlineData("Expect=100-continue", null)]
+    [InlineData("expect=100-Continue", "{}")]
+    [InlineData("Connection=close", null)]
+    [InlineData("Connection=keep-alive", "{}")]
+    [InlineData("Upgrade=h2c", null)]
+    [InlineData("Content-Length=0", null)]
+    [InlineData("Authorization=Negotiate", "{}")]
+    public async Task No_header_makes_an_attempt_send_its_request_twice(string header, string? body)
+    {
+        await using var server = new OneAnswerServer((_, to) => to.DisposeAsync().AsTask());
+
+        var end = await SendAsync(new HttpWork { Url = server.Url, Method = "POST", Body = body, Headers = RuledNode.Map(header) });
+
+        Assert.Equal((Outcome.Failed, 1), (end.Outcome, server.Connections));
+    }
+
+    [Theory]
+    [InlineData(HttpRequestError.ConnectionError, "could not connect to the proxy proxy:3128 for example.org")]
+    [InlineData(HttpRequestError.NameResolutionError, "could not connect to the proxy proxy:3128 for example.org")]
+    [InlineData(HttpRequestError.ProxyTunnelError, "(through the proxy proxy:3128)")]
+    public void A_failure_names_the_proxy(HttpRequestError error, string reason) =>
+        Assert.Contains(reason, HttpFailures.Explain(new Uri("https://example.org/"), "proxy:3128", new HttpRequestException(error)), StringComparison.Ordinal);
 
     private static Task AnswerAsync(OneAnswerServer.Request request, Stream to) =>
         to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray()).AsTask();

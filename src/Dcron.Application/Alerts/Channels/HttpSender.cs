@@ -5,6 +5,7 @@ using System.Text;
 using Dcron.Application.Notifications;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Alerts;
+using Dcron.Core.Work;
 
 namespace Dcron.Application.Alerts.Channels;
 
@@ -49,6 +50,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         text.Length <= MaxErrorCode && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_')
         && !secrets.Any(secret => secret.Length > 0 && (secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal)));
 
+    private static string Through(Uri url) => ProxyRules.NameOf(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
+
     private static bool IsType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
 
     private async Task<(Receipt Receipt, int? Status)> RequestAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel)
@@ -74,11 +77,11 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
         catch (HttpRequestException e)
         {
-            return (new Receipt(DeliveryState.Sending, Describe(e)), null);
+            return (new Receipt(DeliveryState.Sending, Describe(e) + Through(target.Url)), null);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return (new Receipt(DeliveryState.Sending, $"timed out after {AnswerWithin.TotalSeconds:0} s"), null);
+            return (new Receipt(DeliveryState.Sending, $"timed out after {AnswerWithin.TotalSeconds:0} s{Through(target.Url)}"), null);
         }
     }
 

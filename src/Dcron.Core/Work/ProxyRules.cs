@@ -1,0 +1,40 @@
+using System.Net;
+
+namespace Dcron.Core.Work;
+
+/// <summary>Adds curl's reading of <c>no_proxy</c> to a proxy. .NET alone knows neither <c>*</c>, nor networks, nor a domain without a leading dot.</summary>
+public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
+{
+    private readonly string[] entries = noProxy.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+
+    public ICredentials? Credentials
+    {
+        get => inner.Credentials;
+        set => inner.Credentials = value;
+    }
+
+    /// <summary>The value that counts. Null: there is none.</summary>
+    public static string? NoProxyOf(Func<string, string?> variable) =>
+        new[] { "no_proxy", "NO_PROXY" }.Select(variable).FirstOrDefault(text => text?.Length > 0);
+
+    /// <summary>Host and port of the proxy that a request goes through, without its credentials. Null: it goes directly.</summary>
+    public static string? NameOf(IWebProxy proxy, Uri url) => !proxy.IsBypassed(url) && proxy.GetProxy(url) is { } used && used != url ? used.Authority : null;
+
+    public Uri? GetProxy(Uri destination) => inner.GetProxy(destination);
+
+    public bool IsBypassed(Uri host) => inner.IsBypassed(host) || entries.Any(entry => Covers(entry, host.IdnHost.TrimEnd('.')));
+
+    // As in curl, a name is never resolved to compare it with a network.
+    private static bool Covers(string entry, string host)
+    {
+        if (entry == "*") return true;
+        if (IPAddress.TryParse(host, out var address)) return NetworkOf(entry) is { } network && network.Contains(address);
+        var domain = entry.Trim('.');
+        return host.Equals(domain, StringComparison.OrdinalIgnoreCase) || host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static IPNetwork? NetworkOf(string entry) =>
+        IPNetwork.TryParse(entry, out var network) ? network
+        : IPAddress.TryParse(entry, out var address) ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
+        : null;
+}
