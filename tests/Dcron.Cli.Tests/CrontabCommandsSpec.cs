@@ -123,7 +123,7 @@ public sealed class CrontabCommandsSpec
         var run = await CliRun.OfAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
-        Assert.Contains("line 1: '*' is in the user column", run.Error);
+        Assert.Contains("line 1: a crontab line has five time fields", run.Error);
         Assert.DoesNotContain("has the schedule", run.Error);
     }
 

@@ -127,8 +127,9 @@ internal sealed class LocalPlannerActor : UntypedActor
     private void PublishProblems(DateTimeOffset now)
     {
         List<string> current = [.. OwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
-        foreach (var problem in current.Except(problems)) log.Warning("Watched crontabs: {0}", problem);
-        problems = current;
+        List<string> logged = [.. current, .. scan?.Hints ?? []];
+        foreach (var problem in logged.Except(problems)) log.Warning("Watched crontabs: {0}", problem);
+        problems = logged;
         crontabs.Problem = current.Count == 0 ? null : NodeProblems.Join(current);
     }
 

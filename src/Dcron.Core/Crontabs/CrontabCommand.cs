@@ -30,10 +30,15 @@ internal static partial class CrontabCommand
     public static string Trim(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
-    /// <summary>Whether the percent sign that ended the command most likely belongs to it: in quotes, in brackets, in a format of date, in an address.</summary>
-    /// <param name="raw">The line that <paramref name="command"/> was decoded from.</param>
-    public static bool IsCut(string command, string raw) =>
-        command.EndsWith('+') || IsOpen(command) || (command.Contains("://", StringComparison.Ordinal) && Escaped().IsMatch(raw));
+    /// <summary>Whether a percent sign ends the command, but probably belongs to it: in quotes, brackets, a date format, a URL or a percentage.</summary>
+    public static bool IsCut(string raw)
+    {
+        var (command, stdin) = Decode(raw);
+        var endsWithSign = raw.EndsWith('%') && !command.EndsWith('%');
+        if (stdin is null && !endsWithSign) return false;
+        var isPercentage = command is [.., >= '0' and <= '9'] && stdin is null or [' ', ..];
+        return isPercentage || command.EndsWith('+') || IsOpen(command) || (command.Contains("://", StringComparison.Ordinal) && Escaped().IsMatch(raw));
+    }
 
     private static bool IsOpen(string command)
     {

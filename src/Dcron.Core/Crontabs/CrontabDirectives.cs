@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
@@ -10,7 +11,7 @@ namespace Dcron.Core.Crontabs;
 internal sealed partial record CrontabDirectives
 {
     public const string Once = "once";
-    public const string Expected = "expected name=NAME, timeout=DURATION, retries=COUNT, overlap=POLICY, label=NAME=VALUE or once";
+    public const string Expected = "expected name=NAME, timeout=DURATION, retries=COUNT, overlap=POLICY, label=NAME=VALUE, success=CODE or once";
 
     private const int MaxLabels = 50;
 
@@ -28,12 +29,16 @@ internal sealed partial record CrontabDirectives
 
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
+
     public bool IsOnce { get; init; }
 
     public bool IsBare { get; init; }
 
-    /// <summary>Splits the text after <c># dcron:</c> into single directives.</summary>
-    public static string[] Split(string text) => [.. Word().Matches(text).Select(word => word.Value.Replace("\"", "", StringComparison.Ordinal))];
+    /// <summary>Splits the text after <c># dcron:</c> into single directives, without their quotes and with their keys in lower case.</summary>
+    public static string[] Split(string text) => [.. Word().Matches(text).Select(word => Normalize(word.Value)).Where(word => word.Length > 0)];
+
+    public static bool NeedsValue(string word) => word is "name" or "timeout" or "retries" or "overlap" or "label" or "success";
 
     /// <summary>Null: the directive is unknown, or has an invalid value.</summary>
     /// <param name="wrong">Why the value is invalid; null: it is valid, or the directive is unknown.</param>
@@ -42,22 +47,31 @@ internal sealed partial record CrontabDirectives
         (var result, wrong) = directive.Split('=', 2) switch
         {
             [Once] => (this with { IsOnce = true }, null),
+            [Once, var text] => text.ToLowerInvariant() switch
+            {
+                "true" or "yes" or "on" or "1" => (this with { IsOnce = true }, null),
+                "false" or "no" or "off" or "0" => (this with { IsOnce = false }, null),
+                _ => Invalid("once takes no value"),
+            },
             [CrontabSurroundings.Bare] => (this with { IsBare = true }, null),
             ["name", var name] => JobId.TryOf(name, out _)
                 ? (this with { Name = name }, null)
                 : Invalid($"'{TextRule.Shown(name)}' is not a valid job name: expected {JobId.WhyNot(name)}"),
-            ["timeout", var text] => DurationText.TryParse(text, out var timeout) && timeout is { TotalSeconds: >= 1, TotalDays: <= 30 }
+            ["timeout", var text] => DurationText.TryParse(text.ToLowerInvariant(), out var timeout) && timeout is { TotalSeconds: >= 1, TotalDays: <= 30 }
                 ? (this with { Timeout = timeout }, null)
                 : Invalid("timeout must be a duration from 1s to 30d, such as timeout=10m"),
             ["retries", var text] => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var retries) && retries <= 99
                 ? (this with { Retries = retries }, null)
                 : Invalid("retries must be a number from 0 to 99"),
-            ["overlap", var text] => JobDocumentWords.Overlap.Value(text) is { } overlap
+            ["overlap", var text] => JobDocumentWords.Overlap.Value(text.ToLowerInvariant()) is { } overlap
                 ? (this with { Overlap = overlap }, null)
                 : Invalid($"overlap must be one of {string.Join(", ", JobDocumentWords.Overlap.All)}"),
             ["label", var text] => JobLabel.TryParse(text, out var label) && LabelText.Wrong(text) is null && Labels.Count < MaxLabels
                 ? (this with { Labels = Labels.SetItem(label.Name, label.Value) }, null)
                 : Invalid($"expected label=NAME=VALUE, with at most {LabelText.MaxBytes} bytes each and {MaxLabels} labels per job"),
+            ["success", var text] => byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code)
+                ? (this with { SuccessExitCodes = [.. SuccessExitCodes.Union([0, code])] }, null)
+                : Invalid("success must be an exit code from 0 to 255; repeat the directive for several"),
             _ => Invalid(null),
         };
         return result;
@@ -71,10 +85,23 @@ internal sealed partial record CrontabDirectives
         Retry = Retries == 0 ? RetryPolicy.None : RetryPolicy.None with { Attempts = Retries + 1 },
         Overlap = OverlapWith(flags),
         Labels = Labels,
+        Work = (ShellWork)job.Work with { SuccessExitCodes = SuccessExitCodes },
     };
 
     public OverlapPolicy OverlapWith(CrontabFlags flags) => Overlap ?? (flags.HasFlag(CrontabFlags.SingleInstance) ? OverlapPolicy.Skip : OverlapPolicy.Allow);
 
-    [GeneratedRegex("""(?>"[^"]*"|[^\s,])+""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, System.Threading.Timeout.Infinite)]
+    private static string Normalize(string word)
+    {
+        var parts = SingleQuoted().Replace(word.TrimEnd(';'), "=${value}").Replace("\"", "", StringComparison.Ordinal).Split('=', 2);
+        return parts is [var key, var value] ? $"{key.TrimEnd().ToLowerInvariant()}={value.TrimStart()}" : parts[0].ToLowerInvariant();
+    }
+
+    // A key may have spaces around its equals sign, as in "timeout = 2h".
+    [GeneratedRegex(
+        """([A-Za-z]+\s+=\s*)?(?>"[^"]*"|(?<==)'[^']*'|[^\s,])+""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        System.Threading.Timeout.Infinite)]
     private static partial Regex Word();
+
+    [GeneratedRegex("='(?<value>[^']*)'$", RegexOptions.ExplicitCapture, System.Threading.Timeout.Infinite)]
+    private static partial Regex SingleQuoted();
 }

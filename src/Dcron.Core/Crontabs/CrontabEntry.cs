@@ -64,9 +64,10 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var schedule = TakeSchedule(ref rest) ?? [.. CronFields.Split(start)];
         var written = string.Join(' ', schedule);
         string[]? fields = start[0] == '@' ? null : [.. schedule, .. Enumerable.Repeat("", 5 - schedule.Count)];
+        var afterSchedule = rest;
         var user = system ? Take(ref rest) : null;
         var flags = TakeFlags(ref rest);
-        return new CrontabEntry(CrontabTimes.Words.GetValueOrDefault(written, written), fields, user, rest) { Flags = flags };
+        return new CrontabEntry(CrontabTimes.Words.GetValueOrDefault(written, written), fields, user, rest) { Flags = flags, AfterSchedule = afterSchedule };
     }
 
     /// <summary>What follows the schedule of a line; null where nothing does.</summary>
@@ -126,10 +127,11 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     private static CrontabEntry? Finish(List<string> schedule, string rest, CrontabFormat format, bool told, Action<CrontabSeverity, string> note)
     {
         var system = format == CrontabFormat.System;
-        if (schedule.Count == 5 && SixFields(schedule, rest, system) is var (sixFields, meant))
+        if (schedule.Count == 5 && CrontabMistakes.OfExtraFields(schedule, rest) is { } extra)
         {
-            note(sixFields, meant);
-            if (sixFields == CrontabSeverity.Error) return null;
+            // Elsewhere, cron takes the further fields for the command.
+            note(system ? CrontabSeverity.Error : CrontabSeverity.Warning, extra);
+            if (system) return null;
         }
 
         if (rest.AsSpan().TrimEnd(" \t").IndexOfAny(' ', '\t') > 0 && CrontabFormats.Doubt(rest, format, told) is var (severity, doubt))
@@ -164,35 +166,6 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             note(CrontabSeverity.Warning, "the flag -q (do not log the run) is ignored: every run is recorded in the history");
         if (command[0] == '-')
             note(CrontabSeverity.Warning, $"'{Take(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it");
-    }
-
-    // Seconds first, as schedules of Dcron's own and of Quartz have them. Null: there are five.
-    private static (CrontabSeverity Severity, string Message)? SixFields(List<string> schedule, string rest, bool system)
-    {
-        var sixth = Take(ref rest);
-        if (!IsTimeField(sixth) || rest.Length == 0) return null;
-        var meant = AdviseOnSixFields([.. schedule, sixth], rest);
-        return system
-            ? (CrontabSeverity.Error,
-                $"'{sixth}' is in the user column but looks like a sixth time field; a crontab has five, with no seconds field. {meant}")
-            : (CrontabSeverity.Warning,
-                $"a crontab line has five time fields, with no seconds field: "
-                + $"this line has the schedule '{string.Join(' ', schedule)}' and runs '{sixth} {rest}'. {meant}");
-    }
-
-    // Dropping the first field is wrong for AWS, whose last is the year, and for Quartz's numbers of weekdays.
-    private static string AdviseOnSixFields(string[] fields, string rest)
-    {
-        var afterYear = rest;
-        var (dialect, translation, command) =
-            QuartzCron.FromAws(fields) is { } aws ? ("an AWS", aws, rest)
-            : QuartzCron.From([.. fields, Take(ref afterYear)]) is { } withYear ? ("a Quartz", withYear, afterYear)
-            : ("a Quartz", QuartzCron.From(fields), rest);
-        // A weekday 0 has no translation: it is from a dialect with cron's numbers, such as Spring's.
-        if (translation?.Text is not { } text) return $"If you meant six fields, write '{string.Join(' ', fields[1..])} {rest}'";
-        return translation.Years == "*" && CronFields.Split(text).Length == 5
-            ? $"If this is {dialect} cron expression, write '{text} {command}'"
-            : $"If this is {dialect} cron expression, a crontab cannot hold its seconds or years; create the job with 'dcron job create'";
     }
 
     // BSD: user, user:group, user/class.

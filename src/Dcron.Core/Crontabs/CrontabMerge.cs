@@ -13,6 +13,7 @@ public static class CrontabMerge
 {
     private const string VariableField = "work.environment.";
     private const string StdinField = "work.stdin";
+    private const string SuccessField = "work.successExitCodes";
     private const string OverlapField = "overlap";
     private const string TimeoutField = "timeout";
     private const string AttemptsField = "retry.attempts";
@@ -24,7 +25,8 @@ public static class CrontabMerge
     {
         var imported = line.Definition;
         var fields = WorkFieldsOf(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
-            .Concat(imported.Timeout is null ? [] : [TimeoutField]).Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField]);
+            .Concat(imported.Timeout is null ? [] : [TimeoutField]).Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField])
+            .Concat(imported.Work is ShellWork { SuccessExitCodes.IsEmpty: false } ? [SuccessField] : []);
         if (existing is null) return ImportRecord.Write(imported, fields, source);
 
         // Without a record, as after an import by release 0.2.0, all variables are taken to be the crontab's.
@@ -58,6 +60,7 @@ public static class CrontabMerge
                 Command = work.Command,
                 Arguments = [],
                 Stdin = work.Stdin is not null || previous.Contains(StdinField) ? work.Stdin : old.Stdin,
+                SuccessExitCodes = !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessField) ? work.SuccessExitCodes : old.SuccessExitCodes,
                 Shell = work.Shell is not null || WasSet(CrontabSurroundings.Shell) ? work.Shell : old.Shell,
                 WorkingDirectory = work.Environment.ContainsKey("HOME") || WasSet("HOME") ? work.WorkingDirectory : old.WorkingDirectory,
                 Environment = old.Environment.RemoveRange(removed).SetItems(work.Environment),

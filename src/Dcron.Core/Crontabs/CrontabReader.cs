@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.RegularExpressions;
 using Dcron.Core.Definitions;
 using Dcron.Core.Files;
 using Dcron.Core.Schedules;
@@ -14,6 +13,9 @@ namespace Dcron.Core.Crontabs;
 /// </summary>
 public static class CrontabReader
 {
+    /// <summary>Why a file that fails <see cref="IsCronFileName"/> does not run.</summary>
+    public const string IgnoredName = "cron reads only files whose names consist of letters, digits, '_' and '-'";
+
     /// <exception cref="ArgumentException">The prefix or the zone of the options cannot be used.</exception>
     public static Crontab Read(string text, CrontabOptions options)
     {
@@ -23,9 +25,8 @@ public static class CrontabReader
             : options.System == false || options.User is not null ? CrontabFormat.User
             : CrontabFormats.Of(lines);
         var isSystemByFlags = options.System is null && format == CrontabFormat.System && CrontabFormats.Of(lines, readsFlags: false) != format;
-        var reading = new CrontabReading(options, format, isSystemByFlags);
-        for (var i = 0; i < lines.Length; i++) reading.Line(i + 1, lines[i]);
-        return reading.Result();
+        var reading = new CrontabReading(lines, options, format, isSystemByFlags);
+        return reading.Read();
     }
 
     /// <summary>Reads a watched crontab. It takes bytes, because cron accepts comments in any encoding.</summary>
@@ -34,10 +35,16 @@ public static class CrontabReader
     public static WatchedReading ReadWatched(ReadOnlySpan<byte> content, WatchedFile file, WatchedMemory memory, Func<string, bool> accountExists) =>
         new WatchedPass(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
 
-    /// <summary>What a node would report about this user crontab. An error that cron knows starts with cron's words, up to the first colon.</summary>
-    public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots) =>
-        new WatchedPass(new WatchedFile("/crontab", "node") { Account = "user", IsRoots = isRoots }, WatchedMemory.None, _ => true) { WarnsOfMistakes = true }
-            .Read(content).Notes;
+    /// <summary>What a node would report about this crontab. An error that cron knows starts with cron's words, up to the first colon.</summary>
+    /// <param name="isStandalone">As in <see cref="WatchedFile.IsStandalone"/>.</param>
+    public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots, bool isSystem = false, bool isStandalone = false)
+    {
+        var file = new WatchedFile("/crontab", "node") { Account = isSystem ? null : "user", IsRoots = isRoots, IsStandalone = isStandalone };
+        var reading = ReadWatched(content, file, WatchedMemory.None, user => !user.Contains('/'));
+        return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.Line)];
+    }
+
+    public static bool LooksLikeSystem(string text) => CrontabFormats.Of(FileText.WithLineFeeds(text).Split('\n')) == CrontabFormat.System;
 
     /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
     public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
@@ -69,7 +76,7 @@ public static class CrontabReader
 
 /// <summary>One reading of one crontab: what the lines so far have set and made.</summary>
 /// <param name="isSystemByFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
-internal sealed partial class CrontabReading(CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
+internal sealed class CrontabReading(string[] lines, CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
 {
     private readonly ImmutableArray<CrontabJob>.Builder jobs = ImmutableArray.CreateBuilder<CrontabJob>();
     private readonly ImmutableArray<CrontabNote>.Builder notes = ImmutableArray.CreateBuilder<CrontabNote>();
@@ -77,22 +84,33 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
     private readonly HashSet<string> names = [];
     private readonly Dictionary<string, int> nextNumbers = [];
     private readonly CrontabDocumentCheck documents = new();
-    private CrontabDirectives pending = CrontabDirectives.None;
     private bool written;
 
     // UTC is what a job without a zone has. The writer leaves it out.
     private string? TimeZone => (options.TimeZone ?? (written ? null : options.MachineZone)) is { } zone and not "UTC" ? zone : null;
 
-    public Crontab Result() => new(jobs.ToImmutable(), notes.ToImmutable(), format);
+    // "once" needs no handling: every imported job runs on one node.
+    private CrontabComments Comments => field ??= new(file: null, AddNote);
 
-    public void Line(int number, string line)
+    public Crontab Read()
+    {
+        for (var i = 0; i < lines.Length; i++) Line(i + 1, lines[i]);
+        Comments.Finish();
+        return new(jobs.ToImmutable(), notes.ToImmutable(), format);
+    }
+
+    private void AddNote(int line, CrontabSeverity severity, string message) =>
+        notes.Add(new CrontabNote(line, severity, message, lines[line - 1].Trim(' ', '\t')));
+
+    private void Line(int number, string line)
     {
         var text = line.Trim(' ', '\t');
-        void Note(CrontabSeverity severity, string message) => notes.Add(new CrontabNote(number, severity, message, text));
+        void Note(CrontabSeverity severity, string message) => AddNote(number, severity, message);
 
+        written |= text.StartsWith(CrontabWriting.Mark, StringComparison.Ordinal);
         if (text.Length == 0) return;
         if (text[0] == '#')
-            Comment(text, Note);
+            Comments.Read(number, text);
         else if (!CrontabVariables.TryRead(text, out var name, out var value, out var wrong))
             Entry(number, line.TrimStart(' ', '\t'), Note);
         else if (wrong is not null)
@@ -101,29 +119,10 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
             variables.Set(name, value, number, Note);
     }
 
-    // "once" needs no handling: every imported job runs on one node.
-    private void Comment(string text, Action<CrontabSeverity, string> note)
-    {
-        written |= text.StartsWith(CrontabWriting.Mark, StringComparison.Ordinal);
-        var directive = Directive().Match(text);
-        if (!directive.Success) return;
-
-        var read = pending;
-        foreach (var word in CrontabDirectives.Split(directive.Groups["setting"].Value).DefaultIfEmpty(""))
-        {
-            read = read.With(word, out var wrong);
-            if (read is not null) continue;
-            note(CrontabSeverity.Error, wrong ?? $"unknown directive '{word}' after '# dcron:'; {CrontabDirectives.Expected}");
-            return;
-        }
-
-        pending = read;
-    }
-
     private void Entry(int number, string line, Action<CrontabSeverity, string> note)
     {
-        var (directives, pinned) = (pending, pending.Name);
-        pending = CrontabDirectives.None;
+        var directives = Comments.Take(number).Directives;
+        var pinned = directives.Name;
         if (CrontabEntry.Read(line, format, told: options.System is not null || options.User is not null, note) is not { } entry) return;
         if (variables.WrongZoneLine is { } zoneLine)
         {
@@ -180,9 +179,7 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
                 + "dcrond; in a cluster, on one node, and only after all nodes were stopped");
 
         var (command, stdin) = CrontabCommand.Decode(entry.Command);
-        if (stdin is not null && CrontabCommand.IsCut(command, entry.Command))
-            note(CrontabSeverity.Warning,
-                $"the first % ends the command, as in cron: the job runs '{command}' with the rest as standard input. Write \\% for a literal %");
+        foreach (var mistake in CrontabMistakes.OfCommand(entry.Command, variables.Shell)) note(CrontabSeverity.Warning, mistake);
         return new JobDefinition
         {
             Name = name,
@@ -209,7 +206,4 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         nextNumbers[name] = number;
         return $"{name}-{number}";
     }
-
-    [GeneratedRegex(@"^#[ \t]*dcron:(?<setting>.*)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Directive();
 }

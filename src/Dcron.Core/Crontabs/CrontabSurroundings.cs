@@ -7,7 +7,7 @@ namespace Dcron.Core.Crontabs;
 /// What cron gives the command of a line beside its plain variables: those that steer cron itself, and its account's home as the folder.
 /// Jobs that no crontab made are often without; a comment before their line says so.
 /// </summary>
-internal static class CrontabSurroundings
+public static class CrontabSurroundings
 {
     /// <summary>The comment <c># dcron: bare</c>: the command of the next line gets none of it.</summary>
     public const string Bare = "bare";
@@ -17,6 +17,11 @@ internal static class CrontabSurroundings
     public const string Shell = "SHELL";
 
     public static bool Steers(string variable) => variable is Mail or Zone or Shell;
+
+    /// <summary>False for anything that sendmail would read as an option, a file or a command.</summary>
+    public static bool IsMailAddress(string text) =>
+        text is [var first, ..] && (char.IsAsciiLetterOrDigit(first) || first == '_')
+        && text.All(c => char.IsAsciiLetterOrDigit(c) || "_@!%.+=:/-".Contains(c));
 
     /// <summary>The folder of a command, as a job's document has it.</summary>
     /// <param name="home">The variable HOME, where the crontab sets it.</param>

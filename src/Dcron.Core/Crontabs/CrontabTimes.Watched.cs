@@ -9,7 +9,7 @@ internal static partial class CrontabTimes
 {
     /// <summary>Like <see cref="Translate"/>. A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes the line.</summary>
     /// <param name="isStrict">False: no cron has read this file, so <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c> have Dcron's meaning.</param>
-    public static string? TranslateWatched(string[] fields, JobId job, bool isStrict, Action<CrontabSeverity, string> notes)
+    public static string? TranslateWatched(string[] fields, JobId job, bool isStrict, Action<CrontabSeverity, string> notes, Action<string>? hints = null)
     {
         var plain = new string[5];
         for (var i = 0; i < 5; i++)
@@ -29,7 +29,7 @@ internal static partial class CrontabTimes
         // If either day field may match, an empty one leaves the decision to the other.
         if (fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?') && (plain[2].Length == 0) != (plain[4].Length == 0))
             plain[plain[2].Length == 0 ? 2 : 4] = "*";
-        return plain.Contains("") ? ManualSchedule.Word : Translate(plain, job, (_, _) => { });
+        return plain.Contains("") ? ManualSchedule.Word : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
     }
 
     private static bool IsValidAlone(string field, int index, JobId job)

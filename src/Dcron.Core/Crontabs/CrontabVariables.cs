@@ -86,10 +86,7 @@ internal sealed partial class CrontabVariables
     {
         if (NotCarriedOver.TryGetValue(name, out var instead))
             notes(CrontabSeverity.Warning, $"{name} is passed to commands but has no other effect: {instead}");
-        else if (value.Contains('$'))
-            notes(CrontabSeverity.Warning, $"neither cron nor Dcron expands '$' in a value: {name} is set to the literal text {value}");
-        if (name is CrontabSurroundings.Shell or "HOME" or "PATH" or Mail && value.Contains(" #", StringComparison.Ordinal))
-            notes(CrontabSeverity.Warning, $"inline comments are not supported: {name} is set to '{value}'. Move the comment to its own line");
+        foreach (var mistake in CrontabMistakes.OfVariable(name, value)) notes(CrontabSeverity.Warning, mistake);
         if (name is Mail && value.Length > 0) notes(CrontabSeverity.Warning, MailWarning(value));
         values[name] = value;
         if (name is Zone or "TZ") CheckZone(name, line, notes);

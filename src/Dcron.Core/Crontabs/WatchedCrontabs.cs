@@ -18,6 +18,9 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public static readonly WatchedCrontabs None = new([], []);
 
+    /// <summary>For the log only. See <see cref="WatchedReading.Hints"/>.</summary>
+    public ImmutableArray<string> Hints { get; init; } = [];
+
     public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 
     /// <summary>The <c>@reboot</c> lines to start now. The marker of this boot is written, so no later scan lists them again.</summary>

@@ -26,6 +26,7 @@ internal sealed record WatchedEntry(
     [
         TimeZone, Account, Command, $"{Directives.Timeout?.Ticks}", $"{Directives.Retries}", $"{(int)Directives.OverlapWith(Flags)}",
         MailsOnlyFailures ? "n" : "", .. Directives.Labels.Select(label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal),
+        .. Directives.SuccessExitCodes.Select(code => $"{code}"),
     ]);
 
     private CrontabFlags Flags => Entries[0].Flags;

@@ -33,7 +33,11 @@ public sealed record WatchedFile(string Path, string Node)
 /// <param name="Notes">They quote neither variables nor commands, because viewers see them. Their <c>Text</c> is empty.</param>
 /// <param name="Memory">For the next reading of the same file.</param>
 /// <param name="IsIgnored">cron would ignore the file, and it was never valid, so it has no lines.</param>
-public sealed record WatchedReading(ImmutableArray<WatchedLine> Lines, ImmutableArray<CrontabNote> Notes, WatchedMemory Memory, bool IsIgnored);
+public sealed record WatchedReading(ImmutableArray<WatchedLine> Lines, ImmutableArray<CrontabNote> Notes, WatchedMemory Memory, bool IsIgnored)
+{
+    /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but are no problem of the node.</summary>
+    public ImmutableArray<CrontabNote> Hints { get; init; } = [];
+}
 
 /// <summary>What a node stores about one file, so that its jobs keep their names across edits and restarts.</summary>
 /// <param name="BrokenLines">A hash of the lines with errors; empty: there are none.</param>

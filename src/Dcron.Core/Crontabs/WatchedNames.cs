@@ -19,6 +19,9 @@ public static class WatchedNames
     /// <param name="slug">A valid job name of at most <see cref="MaxSlug"/> characters.</param>
     public static JobId Of(string slug, CrontabSource source, string account) => JobId.Of($"{slug}-{Suffix(source, account)}");
 
+    /// <summary>The name of a watched job without its hash. Users may type it instead.</summary>
+    public static string ShortOf(string name) => name[..Math.Max(0, name.Length - SuffixLength - 1)];
+
     /// <summary>Whether the job's name follows from its source and account.</summary>
     public static bool IsValid(JobDefinition job) => job is { Crontab: { Nodes.IsEmpty: false } source, Work: ShellWork { User: { } account } }
         && job.Name.Value.EndsWith($"-{Suffix(source, account)}", StringComparison.Ordinal);

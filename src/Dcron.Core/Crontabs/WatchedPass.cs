@@ -26,14 +26,17 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     private readonly List<WatchedEntry> entries = [];
     private readonly List<CrontabNote> notes = [];
     private readonly List<string> brokenLines = [];
-    private readonly WatchedComments comments = new(file);
+    private readonly List<CrontabNote> hints = [];
     private ImmutableSortedDictionary<string, string> variables = ImmutableSortedDictionary<string, string>.Empty;
     private string? zone = file.TimeZone;
     private bool cronRejects;
     private int number;
+    private int? zoneVariableLine;
 
-    /// <summary>For a file that somebody is writing. Lines that cron has run for years must not keep a node in a warning state.</summary>
-    public bool WarnsOfMistakes { get; init; } = file.IsStandalone;
+    // Of the present line. It explains the error that they cause.
+    private string? extraFields;
+
+    private CrontabComments Comments => field ??= new(file, Note);
 
     private bool IsStrict => !file.IsStandalone;
 
@@ -43,7 +46,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     {
         foreach (var range in content.Split((byte)'\n'))
         {
-            number++;
+            (number, extraFields) = (number + 1, null);
             var bytes = content[range].TrimStart(" \t"u8);
             if (bytes.IsEmpty) continue;
             if (number > MaxFileLines)
@@ -54,11 +57,11 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
 
             var line = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaxLineBytes)]);
             if (line[0] == '#' && line.TrimEnd().Contains('\r')) Warn("a carriage return does not end this comment; convert the file with mac2unix");
-            if (line[0] == '#') comments.Read(number, line, Warn);
+            if (line[0] == '#') Comments.Read(number, line);
             else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length)) brokenLines.Add(line);
         }
 
-        if (comments.PendingLine is { } dangling) Note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
+        Comments.Finish();
         return Finish();
     }
 
@@ -76,9 +79,10 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
             return true;
         }
 
-        var (directives, name) = comments.Take();
+        var (directives, name) = Comments.Take(number);
         if (bytes.Length > MaxLineBytes) return Reject($"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script");
         var entry = CrontabEntry.Split(line, system: file.Account is null);
+        if (entry.Fields is { } five) extraFields = CrontabMistakes.OfExtraFields(five, entry.AfterSchedule);
         if (!CheckSchedule(entry) || !CheckCommand(entry, line)) return false;
         if (!Utf8.IsValid(bytes)) return Skip("the command is not valid UTF-8; convert the file with iconv, or move the command to a script");
         if (entries.Count >= MaxJobs) return Skip($"this crontab can have at most {MaxJobs} jobs");
@@ -109,6 +113,10 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         if (name.Length > 0) variables = variables.SetItem(name, wrong is null ? value : written);
         if (!file.IsRoots && value.Contains(SecretReferences.Opening, StringComparison.Ordinal))
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
+        foreach (var mistake in CrontabMistakes.OfVariable(name, value)) Hint(number, mistake);
+        if (name == "MAILFROM" && value.Length > 0 && !file.IsStandalone && !CrontabSurroundings.IsMailAddress(value))
+            Hint(number, "MAILFROM must be a plain address without a name or brackets, so mail is sent from root");
+        if (name == "TZ") zoneVariableLine = number;
         if (name != CrontabSurroundings.Zone) return;
 
         var isKnown = ZoneNames.IsIana(value) && TimeZones.OffsetsOf(value) is not null;
@@ -119,11 +127,17 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     private bool CheckSchedule(CrontabEntry entry)
     {
         if (entry.Schedule.Length > ScheduleParser.MaxLength) return Skip($"the schedule is longer than {ScheduleParser.MaxLength} characters");
-        if (entry.Fields is { } fields) return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report) is not null;
+        if (entry.Fields is { } fields) return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report, Remark) is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
         return ((isCronSpelling || !IsStrict) && ScheduleParser.TryParse(entry.Schedule, zone, AnyName, out _, out _))
             || Reject("bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s");
+
+        // Never a problem of the node, because "*/60" runs hourly, as it is meant to. A random value is known only with the job's name.
+        void Remark(string message)
+        {
+            if (!entry.Schedule.Contains('~')) hints.Add(new CrontabNote(number, CrontabSeverity.Warning, message, ""));
+        }
 
         void Report(CrontabSeverity severity, string message)
         {
@@ -136,7 +150,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     {
         if (entry.User is "" || (entry is { User: not null, Command: "" } && line[^1] is not (' ' or '\t')))
             return Reject("bad command: a system crontab needs a user and a command after the schedule");
-        if (entry is { User: null, Command: ['*', ..] }) return Reject("bad command: a schedule has five fields; for seconds, write @every 30s");
+        if (entry is { User: null, Command: ['*', ..] }) return Reject("bad command: a command cannot start with *");
         if (IsStrict && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
             return Reject($"command too long: cron allows {MaxCommandBytes} bytes; move it to a script");
         if (entry.User is { } user && !accountExists(user))
@@ -153,20 +167,22 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         }
 
         if (line[^1] == '\r') Warn("the command ends with a carriage return, which the shell receives, as under cron; convert the file with dos2unix");
-        if (WatchedComments.HasDirective(entry.Command)) Warn("a directive after the command has no effect: put it on its own line above");
-        if (WarnsOfMistakes) WarnOfMistakes(entry);
+        if (CrontabComments.HasDirective(entry.Command)) Warn("a directive after the command has no effect: put it on its own line above");
+        HintAtMistakes(entry);
         return true;
     }
 
-    private void WarnOfMistakes(CrontabEntry entry)
+    private void HintAtMistakes(CrontabEntry entry)
     {
-        var rest = entry.Command;
-        if (CrontabCommand.Decode(rest) is (var command, not null) && CrontabCommand.IsCut(command, rest))
-            Warn("the first % ends the command, and the rest becomes its standard input; write \\% for a literal %");
-        if (CrontabFormats.BeginsWithAccount(rest)) Warn("the command starts with a user name, but only system crontabs have a user column; remove it");
-        if (entry.Fields is not null && CrontabEntry.IsTimeField(CrontabEntry.Take(ref rest)) && rest.Length > 0)
-            Warn("the command starts with what looks like a sixth time field; a schedule has five, with no seconds or year");
+        foreach (var mistake in CrontabMistakes.OfCommand(entry.Command, Variable(CrontabSurroundings.Shell))) Hint(number, mistake);
+        if (entry.User is null && CrontabFormats.BeginsWithAccount(entry.Command))
+            Hint(number, "the command starts with a user name, but only system crontabs have a user column; remove it");
+        if (extraFields is not null) Hint(number, extraFields);
+        if (zoneVariableLine is { } line && Variable(CrontabSurroundings.Zone) is null && Variable("TZ") is { } given && given != (zone ?? "UTC"))
+            Hint(line, "as in cron, TZ applies only to the commands; set CRON_TZ too, to choose the time zone of the schedules");
     }
+
+    private string? Variable(string name) => variables.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
 
     private ShellWork WorkOf(CrontabEntry entry)
     {
@@ -175,8 +191,8 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         {
             Command = CrontabCommand.Trim(command, stdin),
             Stdin = stdin,
-            Shell = variables.GetValueOrDefault(CrontabSurroundings.Shell) is { Length: > 0 } shell ? shell : null,
-            WorkingDirectory = variables.GetValueOrDefault("HOME") is { Length: > 0 } home ? home : null,
+            Shell = Variable(CrontabSurroundings.Shell),
+            WorkingDirectory = Variable("HOME"),
             Environment = variables,
             User = entry.User ?? file.Account,
             Pam = file.Pam && !file.IsStandalone,
@@ -185,7 +201,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
 
     private WatchedReading Finish()
     {
-        if (cronRejects && IsStrict && !memory.WasValid) return new WatchedReading([], [.. notes], memory, IsIgnored: true);
+        if (cronRejects && IsStrict && !memory.WasValid) return new WatchedReading([], [.. notes], memory, IsIgnored: true) { Hints = [.. hints.Distinct()] };
 
         var joined = WatchedIdentity.Join(entries);
         var (lines, known, names) = (new List<WatchedLine>(), new List<KnownLine>(), new HashSet<(string, string)>());
@@ -212,7 +228,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         var kept = memory.Lines.Where(old => broken.Length > 0 && (old.IsBroken || broken != memory.BrokenLines) && !present.Contains((old.Account, old.Key)));
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
         var next = new WatchedMemory(memory.WasValid || lines.Count > 0, broken, known);
-        return new WatchedReading([.. lines], [.. notes.Distinct().OrderBy(note => note.Line)], next, IsIgnored: false);
+        return new WatchedReading([.. lines], [.. notes.Distinct().OrderBy(note => note.Line)], next, IsIgnored: false) { Hints = [.. hints.Distinct()] };
     }
 
     // The trash and earlier revisions are read from documents.
@@ -223,7 +239,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     private bool Reject(string message)
     {
         cronRejects = true;
-        Note(number, CrontabSeverity.Error, message);
+        Note(number, CrontabSeverity.Error, extraFields is null ? message : $"{message.Split(':')[0]}: {extraFields}");
         return false;
     }
 
@@ -233,6 +249,9 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         Note(number, CrontabSeverity.Error, $"the line does not run: {message}");
         return false;
     }
+
+    // Lines that cron has run for years must not keep a node in a warning state. No cron has read a standalone file.
+    private void Hint(int line, string message) => (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
 
     private void Warn(string message) => Note(number, CrontabSeverity.Warning, message);
 

@@ -16,6 +16,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
     private readonly HashSet<string> cronRoots = [];
+    private readonly SortedSet<string> misnamed = new(StringComparer.Ordinal);
     private WatcherState state = new("", 0, []);
     private MachineZone? zone;
     private CronLock? cron;
@@ -36,12 +37,14 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         zone.Refresh();
 
         var (listed, listErrors) = (new HashSet<string>(), new Dictionary<string, string>());
+        var wereMisnamed = misnamed.ToList();
+        misnamed.Clear();
         if (settings.File is { } single) Discover(single, PathKind.Standalone, listed, listErrors);
         foreach (var path in settings.System) Discover(path, PathKind.System, listed, listErrors);
         if (settings.Spool is { } spool) Discover(spool, PathKind.Spool, listed, listErrors);
         cron?.Refresh();
 
-        var hasChanged = RefreshFiles(zone.Id, isFirstScan) || last is null;
+        var hasChanged = RefreshFiles(zone.Id, isFirstScan) || last is null || !misnamed.SetEquals(wereMisnamed);
         foreach (var path in files.Keys.Where(path => files[path].IsGone && !listed.Contains(path)).ToList()) files.Remove(path);
 
         if (last is null && !files.Values.All(file => file.HasResult) && scans <= MaxScansWithoutResult) return null;
@@ -61,7 +64,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     public void Dispose() => cron?.Dispose();
 
     private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before) => now.CronHasRun || !now.RebootLines.IsEmpty
-        || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems) || !now.Inactive.SequenceEqual(before.Inactive);
+        || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems)
+        || !now.Hints.SequenceEqual(before.Hints) || !now.Inactive.SequenceEqual(before.Inactive);
 
     private bool RefreshFiles(string? zoneId, bool isFirstScan)
     {
@@ -83,7 +87,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         {
             if (last is null) isCronPath = Machine.IsCronPath(root);
             if (kind != PathKind.Standalone && FileStatus.Of(root) is { IsDirectory: true })
-                paths.AddRange(Directory.EnumerateFileSystemEntries(root).Where(path => IsCrontabName(Path.GetFileName(path), kind)));
+                paths.AddRange(ListCrontabs(root, kind));
             else if (kind != PathKind.Spool)
                 paths.Add(root);
             if (!paths.TrueForAll(files.ContainsKey)) isCronPath ??= Machine.IsCronPath(root);
@@ -104,6 +108,17 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     private static bool IsIn(string root, string path) =>
         Path.TrimEndingDirectorySeparator(root) is var trimmed && (path == trimmed || Path.GetDirectoryName(path) == trimmed);
+
+    private IEnumerable<string> ListCrontabs(string directory, PathKind kind)
+    {
+        var entries = Directory.EnumerateFileSystemEntries(directory).ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
+        if (kind == PathKind.System) misnamed.UnionWith(entries[false].Where(path => !IsLeftover(Path.GetFileName(path))));
+        return entries[true];
+    }
+
+    // Editors and package managers rely on cron to ignore these.
+    private static bool IsLeftover(string name) => name is ['.' or '#', ..] or [.., '~'] || name.Any(char.IsControl)
+        || Path.GetExtension(name).Split('-')[0] is ".dpkg" or ".ucf" or ".rpmnew" or ".rpmsave" or ".bak" or ".old" or ".orig" or ".disabled" or ".tmp";
 
     private static bool IsCrontabName(string name, PathKind kind) =>
         kind == PathKind.System ? CrontabReader.IsCronFileName(name) : name[0] != '.' && !name.Any(char.IsControl);
@@ -194,6 +209,11 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         return new WatchedCrontabs(lines, shown)
         {
             Inactive = [.. stopped.Take(WatchedCrontabs.MaxLines - lines.Length).Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
+            Hints =
+            [
+                .. misnamed.Select(path => $"{path}: the file does not run: {CrontabReader.IgnoredName}")
+                    .Concat(RootsFirst().SelectMany(file => file.Hints)).Take(MaxProblems),
+            ],
             RebootLines = [.. atBoot.Select(line => line.Job.Name)],
         };
     }

@@ -40,6 +40,8 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public IEnumerable<string> Problems => readError is null ? problems : problems.Prepend(readError);
 
+    public IReadOnlyList<string> Hints { get; private set; } = [];
+
     public bool HasResult => accepted is not null || readError is not null;
 
     public bool IsGone => accepted is { Entry: null } && pending is null && readError is null && !isDirectoryMissing;
@@ -95,7 +97,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
     private void Read(CrontabSnapshot snapshot)
     {
         lookups.Clear();
-        (IsRead, Added) = (false, []);
+        (IsRead, Added, Hints) = (false, [], []);
         // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed deployment.
         isDirectoryMissing = snapshot.Entry is null && Memory.Lines.Count > 0 && !Directory.Exists(Folder);
         if (isDirectoryMissing)
@@ -134,10 +136,13 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
         var reading = CrontabReader.ReadWatched(snapshot.Content, File, Memory, user => Lookup(user) is not null);
         Added = [.. reading.Lines.ExceptBy(Lines.Select(line => line.Job.Name), line => line.Job.Name)];
         (Lines, Memory, IsRead) = (reading.Lines, reading.Memory, !(reading.IsIgnored && lookups.ContainsValue(null)));
-        problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(note => $"{File.Path}:{note.Line}: {note.Message}")];
+        problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(Describe)];
+        Hints = [.. reading.Hints.Take(MaxProblems).Select(Describe)];
         if (reading.IsIgnored) problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
         if (reading.Notes.Length > MaxProblems) problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");
     }
+
+    private string Describe(CrontabNote note) => $"{File.Path}:{note.Line}: {note.Message}";
 
     private uint? Lookup(string account)
     {

@@ -42,21 +42,6 @@ public sealed class WatchedReadingSpec
     public void Reads_commands_as_cron_does(string written, string command) => Assert.Equal(command, crontab.Work($"@daily {written}").Command);
 
     [Theory]
-    [InlineData("* * * * * hunter2 $(date +%F)\n", "the first % ends the command")]
-    [InlineData("0 0 9 * * 2-6 /opt/hunter2\n", "a sixth time field")]
-    [InlineData("0 3 * * * root /opt/hunter2\n", "starts with a user name")]
-    public void A_likely_mistake_is_a_warning_only_where_cron_has_not_run_the_line(string text, string warning)
-    {
-        var standalone = new EditedCrontab(EditedCrontab.Standalone).Read(text);
-        var note = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text), isRoots: false));
-
-        Assert.Equal((CrontabSeverity.Warning, note, 1), (note.Severity, Assert.Single(standalone.Notes), standalone.Lines.Length));
-        Assert.Contains(warning, note.Message);
-        Assert.DoesNotContain("hunter2", note.Message);
-        Assert.Empty(crontab.Read(text).Notes);
-    }
-
-    [Theory]
     [InlineData("hunter2\n", "bad minute")]
     [InlineData("0/5 * * * * hunter2\n", "bad minute")]
     [InlineData("0 24 * * * hunter2\n", "bad hour")]
@@ -138,11 +123,16 @@ public sealed class WatchedReadingSpec
     [InlineData("# dcron: label=team=x\n@daily a", true, "only root's")]
     [InlineData("# dcron: onse\n@daily a", false, "read as 'once'")]
     [InlineData("# dcron: ocne\n@daily a", false, "read as 'once'")]
-    [InlineData("# Dcron Once\n@daily a", false, "read as 'once'")]
-    [InlineData("# dcron: once=true\n@daily a", false, "read as 'once'")]
-    [InlineData("# dcron: once=false\n@daily a", true, "unknown directive")]
+    [InlineData("# dcron: retries=1 runs once a day\n@daily a", true, "part of a remark")]
+    [InlineData("# dcron: once a day is enough\n@daily a", true, "part of a remark")]
+    [InlineData("# dcron: retries=1 # dcron: once\n@daily a", true, "a second '#' starts a remark")]
+    [InlineData("# Send invoices # dcron: once\n@daily a", true, "after a remark")]
+    [InlineData("# dcron: once\n# @daily at six, send the invoices\n@daily a", true, "commented-out job")]
+    [InlineData("# dcron: timeout 2h\n@daily a", true, "equals sign")]
+    [InlineData("# dcron: once=maybe\n@daily a", true, "takes no value")]
+    [InlineData("# dcron: success=1,2\n@daily a", true, "unknown directive '2'")]
     [InlineData("# dcron: once\n@reboot a", true, "@reboot")]
-    [InlineData("# text\r# dcron: once\n@daily a", true, "carriage return")]
+    [InlineData("# text\r@hourly b\n@daily a", true, "carriage return")]
     [InlineData("@daily a # dcron: once", true, "own line")]
     [InlineData("@daily a\n# dcron: once", true, "above its line")]
     public void A_bad_directive_is_reported_and_its_line_still_runs(string text, bool isLocal, string warning)
@@ -150,6 +140,38 @@ public sealed class WatchedReadingSpec
         var reading = crontab.Read(text + "\n");
         Assert.Equal(isLocal, Assert.Single(reading.Lines).Job.IsLocal);
         Assert.Contains(warning, Assert.Single(reading.Notes, note => note.Severity == CrontabSeverity.Warning).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("# dcron: retries=1 # runs once a day", "retries=1")]
+    [InlineData("# dcron: timeout=2h # retries=5 was too many", "timeout=2h")]
+    [InlineData("# dcron: once = false", "retries=0")]
+    [InlineData("# dcron: once=true", "once")]
+    [InlineData("# dcron: Once Timeout=2H", "once timeout=2h")]
+    [InlineData("# Dcron Once", "once")]
+    [InlineData("# dcron once, timeout=2h", "once timeout=2h")]
+    [InlineData("# dcron: timeout = 2h, overlap=Skip", "timeout=2h overlap=skip")]
+    [InlineData("# dcron: label=team='billing'", "label=team=billing")]
+    [InlineData("# dcron: label=team=billing; once", "label=team=billing once")]
+    [InlineData("# dcron: label=a='x, y' label=b=#1", "label=a=\"x, y\" label=b=\"#1\"")]
+    [InlineData("# dcron runs this once a day", "retries=0")]
+    public void A_directive_is_read_as_it_was_meant(string comment, string meant)
+    {
+        var reading = new EditedCrontab(EditedCrontab.OfSystem).Read($"{comment}\n@daily root a\n");
+
+        Assert.Empty(reading.Notes);
+        Assert.Equal(Shown(new EditedCrontab(EditedCrontab.OfSystem).Job($"# dcron: {meant}\n@daily root a")), Shown(Assert.Single(reading.Lines).Job));
+
+        static string Shown(JobDefinition job) => $"{job.IsLocal} {job.Timeout} {job.Retry} {job.Overlap} {string.Join(' ', job.Labels)}";
+    }
+
+    [Fact]
+    public void Further_exit_codes_count_as_success_when_watched_and_when_imported()
+    {
+        const string text = "# dcron: success=1 success=24\n@daily a";
+
+        Assert.Equal([0, 1, 24], crontab.Work(text).SuccessExitCodes);
+        Assert.Equal([0, 1, 24], ((ShellWork)CrontabReader.Read(text, new CrontabOptions()).Jobs[0].Definition.Work).SuccessExitCodes);
     }
 
     [Fact]

@@ -38,8 +38,8 @@ public sealed class CrontabFormatSpec
     [InlineData("0 4 * * * /bin/a -x\n0 5 * * * /bin/b -x\n0 4 * * * root date", null, "starts with the user name 'root'")]
     [InlineData("*/5 * * * * bash -c /srv/x.sh", true, "'bash' is not a valid user name")]
     [InlineData("0 0 3 * * * root /usr/bin/backup", true,
-        "looks like a sixth time field; a crontab has five, with no seconds field. If you meant six fields, write '0 3 * * * root /usr/bin/backup'")]
-    [InlineData("0 0 3 * * * root /usr/bin/backup", null, "write '0 3 * * * root /usr/bin/backup'")]
+        "a crontab line has five time fields, but this one seems to have six")]
+    [InlineData("0 0 3 * * * root /usr/bin/backup", null, "write '0 3 * * *'")]
     [InlineData("0 4 * * * $HOME/bin/x arg", true, "'$HOME/bin/x' is not a valid user name")]
     public void Refuses_a_line_that_it_would_have_to_guess(string text, bool? system, string message)
     {
@@ -50,12 +50,12 @@ public sealed class CrontabFormatSpec
     }
 
     [Theory]
-    [InlineData("0 12 * * ? * /opt/x", "an AWS cron expression, write '0 12 * * * /opt/x'")]
-    [InlineData("5/15 0/2 * * ? * /opt/x", "write '5-59/15 */2 * * * /opt/x'")]
-    [InlineData("0 0 9 ? * 2-6 /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI /opt/x'")]
-    [InlineData("0 0 9 ? * 2-6 * /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI /opt/x'")]
+    [InlineData("0 12 * * ? * /opt/x", "an AWS cron expression, write '0 12 * * *'")]
+    [InlineData("5/15 0/2 * * ? * /opt/x", "write '5-59/15 */2 * * *'")]
+    [InlineData("0 0 9 ? * 2-6 /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI'")]
+    [InlineData("0 0 9 ? * 2-6 * /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI'")]
     [InlineData("30 0 9 ? * 2-6 /opt/x", "cannot hold its seconds or years")]
-    [InlineData("0 0 9 ? * 0 /opt/x", "If you meant six fields, write '0 9 ? * 0 /opt/x'")]
+    [InlineData("0 0 9 ? * 0 /opt/x", "without its seconds, it is '0 9 ? * 0'")]
     public void Advises_on_six_fields_in_their_own_dialect(string line, string advice) => Assert.Contains(
         CrontabReader.Read(line, new CrontabOptions(System: false)).Notes, note => note.Message.Contains(advice, StringComparison.Ordinal));
 

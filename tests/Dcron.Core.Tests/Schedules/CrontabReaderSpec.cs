@@ -137,7 +137,7 @@ public sealed class CrontabReaderSpec
     [InlineData("0 8-18/24 * * * date", "0 8 * * *", "matches only 8")]
     [InlineData("0 22-2 * * * date", "0 22-2 * * *", "is reversed")]
     [InlineData("0 0 * * fri-sun date", "0 0 * * fri-sun", "is reversed")]
-    [InlineData("* * * * * * date", "* * * * *", "no seconds field")]
+    [InlineData("* * * * * * date", "* * * * *", "seems to have six")]
     [InlineData("* * * * * root date", "* * * * *", "is this a system crontab")]
     public void Warns_where_something_differs(string line, string schedule, string message)
     {
@@ -149,13 +149,13 @@ public sealed class CrontabReaderSpec
     }
 
     [Theory]
-    [InlineData("0 5 4 * * 1-5 /usr/bin/backup", "'5 4 * * 1-5 /usr/bin/backup'")]
-    [InlineData("0 5 4 * * MON-FRI /usr/bin/backup", "'5 4 * * MON-FRI /usr/bin/backup'")]
-    [InlineData("0 5 4 * * ? /usr/bin/backup", "'5 4 * * * /usr/bin/backup'")]
-    [InlineData("0 5 * * * mysqldump db > /b/db-$(date +%F).sql", "Write \\% for a literal %")]
-    [InlineData("25 6 * * * sleep $(( ( RANDOM % 600 ) + 1 ))m && /usr/bin/backup", "runs 'sleep $(( ( RANDOM '")]
-    [InlineData("25 6 * * * curl https://example.org/a%20b", "Write \\% for a literal %")]
-    [InlineData("25 6 * * * echo 'all 100% done'", "Write \\% for a literal %")]
+    [InlineData("0 5 4 * * 1-5 /usr/bin/backup", "'5 4 * * 1-5'")]
+    [InlineData("0 5 4 * * MON-FRI /usr/bin/backup", "'5 4 * * MON-FRI'")]
+    [InlineData("0 5 4 * * ? /usr/bin/backup", "'5 4 * * *'")]
+    [InlineData("0 5 * * * mysqldump db > /b/db-$(date +%F).sql", "write \\% for a literal %")]
+    [InlineData("25 6 * * * sleep $(( ( RANDOM % 600 ) + 1 ))m && /usr/bin/backup", "the first % ends the command")]
+    [InlineData("25 6 * * * curl https://example.org/a%20b", "write \\% for a literal %")]
+    [InlineData("25 6 * * * echo 'all 100% done'", "write \\% for a literal %")]
     [InlineData("0 0 30 2 1 /bin/a", "day '30' never occurs in month '2'")]
     [InlineData("0 0 31 2,4 mon /bin/b", "day '31' never occurs in month '2,4'")]
     public void Names_what_was_probably_meant(string line, string message)
@@ -224,7 +224,7 @@ public sealed class CrontabReaderSpec
     [InlineData("This cron job will play a sound", "not a valid crontab line")]
     [InlineData("0\u00A0 3 * * * date", "invisible or non-standard space")]
     [InlineData("99 99 99 99 99 date", "'99' is not a valid minute")]
-    [InlineData("# dcron: name=Not Good", "is not a valid job name")]
+    [InlineData("# dcron: name=NotGood", "is not a valid job name")]
     [InlineData("# dcron: nmae=good", "expected name=NAME")]
     public void Reports_a_line_that_makes_no_job(string line, string message)
     {
@@ -244,7 +244,7 @@ public sealed class CrontabReaderSpec
     [InlineData("MAILTO=ops@example.org", "job output will not be mailed")]
     [InlineData("MAILTO=ops@example.org, root", "Failure alerts cannot reach 'root' either")]
     [InlineData("PATH=$PATH:/opt", "expands '$'")]
-    [InlineData("SHELL=/bin/bash # marker", "SHELL is set to '/bin/bash # marker'")]
+    [InlineData("SHELL=/bin/bash # marker", "the comment is part of SHELL")]
     [InlineData("TZ=Europe/Berlin", "only passes TZ to commands")]
     public void Warns_of_variables_that_mean_something_else(string line, string message)
     {

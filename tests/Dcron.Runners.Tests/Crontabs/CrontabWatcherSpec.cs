@@ -37,6 +37,20 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.True(machine.Last is { Inactive: [], Problems: [] });
     }
 
+    [Fact]
+    public void Logs_a_misnamed_file_and_a_probable_mistake_without_making_them_problems()
+    {
+        machine.Write(Jobs, "@daily root date +%F\n");
+        foreach (var name in new[] { ".cron", ".dpkg-old", "~" }) machine.Write(Jobs + name, "@daily root b\n");
+
+        Assert.Equal("date +", machine.Settle());
+        Assert.Empty(machine.Last.Problems);
+        Assert.Collection(
+            machine.Last.Hints,
+            hint => Assert.Contains("jobs.cron: the file does not run", hint, StringComparison.Ordinal),
+            hint => Assert.Contains("jobs:1: the first %", hint, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("mv away app", "a")]
     [InlineData("mkdir app", "")]

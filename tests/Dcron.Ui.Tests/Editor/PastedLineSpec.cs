@@ -34,7 +34,7 @@ public sealed class PastedLineSpec
     [Theory]
     [InlineData("61 3 * * * date", "'61' is not a valid minute")]
     [InlineData("61 3 * * * joe /srv/run.sh", "'61' is not a valid minute")]
-    [InlineData("0 0 3 * * * root date", "write '0 3 * * * root date'")]
+    [InlineData("0 0 3 * * * root date", "write '0 3 * * *'")]
     [InlineData("MAILTO=joe", "it has no command")]
     public void Says_why_a_line_makes_no_job(string line, string note)
     {

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Text.RegularExpressions;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
@@ -8,7 +8,7 @@ namespace Dcron.Runners.Shell.Cron;
 
 /// <summary>The message that a watched line's output is mailed in, with the headers and sendmail options of Debian's cron.</summary>
 /// <param name="Limit">Bytes of output at most; 0: no limit.</param>
-internal sealed partial record CronMail(bool OnlyFailures, long Limit)
+internal sealed record CronMail(bool OnlyFailures, long Limit)
 {
     /// <summary>Null: <see cref="Problem"/> prevents the mail.</summary>
     public Launch? Sendmail { get; init; }
@@ -32,7 +32,7 @@ internal sealed partial record CronMail(bool OnlyFailures, long Limit)
         {
             var account = CronEnvironment.Apply(work, cron).User is { } user ? Launch.FindAccount(user, Unix.Current, run.Node) : CronEnvironment.NodeAccount();
             var recipients = (to ?? account.Name).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            if (recipients.Length == 0 || !recipients.All(Address().IsMatch))
+            if (recipients.Length == 0 || !recipients.All(CrontabSurroundings.IsMailAddress))
                 return mail with { Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas" };
             if (!File.Exists(program)) return mail with { Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"" };
             to = string.Join(',', recipients);
@@ -57,7 +57,7 @@ internal sealed partial record CronMail(bool OnlyFailures, long Limit)
     {
         string[] headers =
         [
-            $"From: {(Variable("MAILFROM") is { } from && Address().IsMatch(from) ? from : "root (Cron Daemon)")}",
+            $"From: {(Variable("MAILFROM") is { } from && CrontabSurroundings.IsMailAddress(from) ? from : "root (Cron Daemon)")}",
             $"To: {to}",
             $"Subject: Cron <{account.Name}@{Dns.GetHostName().Split('.')[0]}> {work.Command}",
             "MIME-Version: 1.0",
@@ -69,8 +69,4 @@ internal sealed partial record CronMail(bool OnlyFailures, long Limit)
 
         string? Variable(string name) => work.Environment.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
     }
-
-    // Nothing that sendmail would read as an option, a file or a command.
-    [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9_@!%.+=:/-]*\z", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex Address();
 }

@@ -1,0 +1,148 @@
+using System.Text.RegularExpressions;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>Reads the comments above the next line of a crontab. cron ignores comments, so a mistake in one never stops a watched line.</summary>
+/// <param name="file">Null: the crontab is imported, and an invalid directive is an error.</param>
+/// <param name="note">Gets the number of the line, which may be an earlier one.</param>
+internal sealed partial class CrontabComments(WatchedFile? file, Action<int, CrontabSeverity, string> note)
+{
+    private const string Ansible = "#Ansible:";
+
+    private CrontabDirectives directives = CrontabDirectives.None;
+    private string? ansibleName;
+    private int number;
+
+    // The last directive that no line has taken yet.
+    private int? pendingLine;
+
+    // A commented-out line that took directives, while only comments follow it.
+    private int? disabledLine;
+
+    public static bool HasDirective(string command) => Directive().IsMatch(command);
+
+    public void Read(int line, string comment)
+    {
+        if (line != number + 1) disabledLine = null;
+        number = line;
+        var (text, mark) = (comment.TrimStart('#', ' ', '\t'), Directive().Match(comment));
+        if (comment.StartsWith(Ansible, StringComparison.Ordinal))
+        {
+            // Old Ansible releases write "None" for a task without a name.
+            ansibleName = comment[Ansible.Length..].Trim() is not ("" or "None") and var name ? name : null;
+        }
+        else if (mark is { Success: true, Index: 0 })
+        {
+            (pendingLine, disabledLine) = (line, null);
+            // An import has always ignored other spellings. Reading a name from them now would import the line a second time.
+            if (file is null && !ExactDirective().IsMatch(comment)) Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
+            else Apply(comment[mark.Length..]);
+        }
+        else if (file is not null && (pendingLine is not null || ansibleName is not null) && IsDisabledLine(text))
+        {
+            // Its name and "once" must not pass to the line below.
+            if (pendingLine is not null) disabledLine = line;
+            (directives, ansibleName, pendingLine) = (CrontabDirectives.None, null, null);
+        }
+        else if (mark.Success && mark.Index > comment.Length - text.Length && char.IsWhiteSpace(comment[mark.Index - 1]) && !IsDisabledLine(text))
+        {
+            Warn("a directive after a remark has no effect: put it on its own line");
+        }
+    }
+
+    /// <summary>What applies to the job on this line.</summary>
+    public (CrontabDirectives Directives, string? Name) Take(int line)
+    {
+        if (disabledLine is { } disabled && line == number + 1)
+        {
+            note(disabled, CrontabSeverity.Warning, "this comment looks like a commented-out job, so it takes the directives above it. "
+                + "If it is a remark, move the directives below it. Otherwise add an empty line after it");
+        }
+
+        var taken = (directives, directives.Name ?? ansibleName);
+        (directives, ansibleName, pendingLine, disabledLine) = (CrontabDirectives.None, null, null, null);
+        return taken;
+    }
+
+    public void Finish()
+    {
+        if (pendingLine is { } dangling) note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
+    }
+
+    private static bool ResemblesOnce(string word) => word is "ocne" or "onec" or "noce"
+        || (word is not ("none" or "nice") && !word.Contains('=') && NearestWord.Of(word, [CrontabDirectives.Once]) is not null);
+
+    private void Apply(string text)
+    {
+        var all = CrontabDirectives.Split(text);
+        var words = all.TakeWhile(word => !word.StartsWith('#')).ToList();
+        if (HasDirective(string.Join(' ', all[words.Count..]))) Warn("a second '#' starts a remark, so the directives after it have no effect");
+        if (words.Count == 0) Reject($"no directive follows; {CrontabDirectives.Expected}");
+
+        var unknown = new List<string>();
+        for (var i = 0; i < words.Count; i++)
+        {
+            var word = words[i];
+            if (CrontabDirectives.NeedsValue(word) && i + 1 < words.Count && !words[i + 1].Contains('=') && words[i + 1] != CrontabDirectives.Once)
+            {
+                Reject($"write {word}=VALUE, with an equals sign");
+                i++;
+            }
+            else if (word == CrontabDirectives.Once && IsProse(unknown, words.ElementAtOrDefault(i + 1))) unknown.Add(word);
+            else if (file is { IsRoots: false } && word.StartsWith("label=", StringComparison.Ordinal))
+                Warn("the label is ignored: only root's crontabs can set labels");
+            else if (directives.With(word, out var wrong) is { } applied) directives = applied;
+            else if (wrong is not null) Reject(wrong);
+            else unknown.Add(word);
+        }
+
+        ReportUnknown(unknown);
+    }
+
+    // As in "runs once" or "once a day".
+    private static bool IsProse(List<string> unknownBefore, string? next) =>
+        unknownBefore.Exists(word => !word.Contains('=')) || next is "a" or "an" or "per" or "each" or "every" or "daily" or "weekly" or "monthly";
+
+    private void ReportUnknown(List<string> unknown)
+    {
+        // Running on every node is the more harmful reading of a typo.
+        if (unknown is [var only] && only != CrontabDirectives.Once && ResemblesOnce(only))
+        {
+            directives = directives with { IsOnce = true };
+            Warn($"'{TextRule.Shown(only)}' is read as 'once'; correct the spelling");
+        }
+        else if (unknown.Contains(CrontabDirectives.Once))
+        {
+            Reject("'once' seems to be part of a remark; start a remark with '#', or put 'once' on its own line");
+        }
+        else if (unknown.Count > 0)
+        {
+            Reject($"unknown directive '{TextRule.Shown(unknown[0].Split('=')[0])}'; {CrontabDirectives.Expected}");
+        }
+    }
+
+    private bool IsDisabledLine(string text)
+    {
+        if (text.Length == 0 || CrontabEntry.Split(text, system: false) is not { Command: not "" } entry) return false;
+        var any = JobId.Of("job");
+        return entry.Fields is null ? ScheduleParser.TryParse(entry.Schedule, null, any, out _, out _)
+            : CrontabTimes.TranslateWatched(entry.Fields, any, file is not { IsStandalone: true }, (_, _) => { }) is not null;
+    }
+
+    private void Reject(string why)
+    {
+        if (file is null) note(number, CrontabSeverity.Error, why);
+        else Warn($"the directive is ignored: {why}");
+    }
+
+    private void Warn(string message) => note(number, CrontabSeverity.Warning, message);
+
+    // Also "# Dcron: once" and "# dcron once", which would otherwise be comments that nobody reports.
+    [GeneratedRegex(
+        @"#\s*dcron(\s*:|\s+(?=once\s*($|[,;#])|(once\s+)?[a-z]+=))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Directive();
+
+    [GeneratedRegex(@"^#[ \t]*dcron:", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex ExactDirective();
+}

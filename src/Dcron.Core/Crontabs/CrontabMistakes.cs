@@ -1,0 +1,80 @@
+using System.Text.RegularExpressions;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>
+/// Finds lines that cron runs, but not as they appear to be meant. The watcher, the <c>crontab</c> command and the import share these
+/// warnings. None quotes a value or a command, because viewers see them.
+/// </summary>
+internal static partial class CrontabMistakes
+{
+    public static IEnumerable<string> OfVariable(string name, string value)
+    {
+        if (Expansion().IsMatch(value)) yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
+        if (name is CrontabSurroundings.Shell or "HOME" or "PATH" or CrontabSurroundings.Mail && value.Contains(" #", StringComparison.Ordinal))
+            yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
+    }
+
+    /// <param name="raw">With its percent signs.</param>
+    /// <param name="shell">Null: the default.</param>
+    public static IEnumerable<string> OfCommand(string raw, string? shell)
+    {
+        var command = CrontabCommand.Decode(raw).Command;
+        if (CrontabCommand.IsCut(raw)) yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
+        var ofSh = shell?.Split('/')[^1] is null or "sh" or "dash" ? Quoted().Replace(command, "") : "";
+        if (Source().IsMatch(ofSh)) yield return "'source' needs bash, and /bin/sh may not have it; write '. FILE', or set SHELL=/bin/bash";
+        if (ofSh.Contains("&>", StringComparison.Ordinal))
+            yield return "'&>' needs bash: /bin/sh may run the command in the background and lose its exit code; write '> FILE 2>&1', or set SHELL=/bin/bash";
+    }
+
+    /// <summary>Recognizes the six or seven time fields of other schedulers, and gives the five that cron needs. Null: there are five.</summary>
+    /// <param name="rest">What follows the first five.</param>
+    public static string? OfExtraFields(IReadOnlyList<string> five, string rest)
+    {
+        var sixth = CrontabEntry.Take(ref rest);
+        var afterSeventh = rest;
+        var seventh = CrontabEntry.Take(ref afterSeventh);
+        var hasSeven = afterSeventh.Length > 0 && Year().IsMatch(seventh) && CrontabEntry.IsTimeField(sixth.ToUpperInvariant());
+        if (!hasSeven && (rest.Length == 0 || !CrontabEntry.IsTimeField(sixth))) return null;
+        string[] fields = hasSeven ? [.. five, sixth, seventh] : [.. five, sixth];
+        return $"a crontab line has five time fields, but this one seems to have {(hasSeven ? "seven" : "six")}; {Translate(fields)}";
+    }
+
+    // Dropping the first field is wrong for AWS, whose last is the year, and for Quartz's numbers of weekdays.
+    private static string Translate(string[] fields)
+    {
+        if (fields.Any(field => field is [',', ..] or [.., ','])) return "remove the space beside the comma";
+        var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws ? ("an AWS", aws) : ("a Quartz", QuartzCron.From(fields));
+        // A weekday 0 has no translation: it is from a dialect with cron's numbers, such as Spring's.
+        if (translation?.Text is { } text)
+        {
+            return translation.Years == "*" && CronFields.Split(text).Length == 5
+                ? $"if this is {dialect} cron expression, write '{text}'"
+                : $"if this is {dialect} cron expression, a crontab cannot hold its seconds or years; create the job with 'dcron job create'";
+        }
+
+        if (fields[1..].All(field => field == "*") && fields[0].Split('/') is ["*"] or ["*", [_] or [_, _]])
+            return $"for seconds, write '{EverySchedule.Word} {fields[0].Split('/').ElementAtOrDefault(1) ?? "1"}s'";
+        var withoutSeconds = string.Join(' ', fields[1..6]);
+        return fields switch
+        {
+            [_, _, _, _, _, _, _] => $"without its seconds and year, it is '{withoutSeconds}'",
+            [.. var first, "*"] => $"write '{withoutSeconds}' if the first is the seconds, or '{string.Join(' ', first)}' if the last is the year",
+            _ => $"without its seconds, it is '{withoutSeconds}'",
+        };
+    }
+
+    // At the start of the value or of a path in it. Elsewhere, the sign is more likely part of a password.
+    [GeneratedRegex(@"(^|[:/=\s])\$(?!\{secret:)[{(]?[A-Za-z_]", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Expansion();
+
+    [GeneratedRegex("""\\.|'[^']*'|"[^"]*"|\s#.*""", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex Quoted();
+
+    [GeneratedRegex(@"(^|[;&|(])\s*source\s", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Source();
+
+    [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Year();
+}
