@@ -99,6 +99,7 @@ public sealed class RunnerSet
         var resolved = run with { Attempt = run.Attempt with { Work = work }, UnresolvedWork = run.Attempt.Work, OutputFiles = files };
         foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
         var forms = SecretForms.Of(secrets.Values.Concat(LiteralSecrets(work)));
+        if (runner is ShellRunner shell) forms = [.. forms, .. shell.InheritedSecrets(run)];
         if (secrets.Count == 0 && forms.Length == 0) return await runner.RunAsync(resolved, stop);
         return await MaskedAsync(runner, resolved, Masking.Of(forms, secrets), stop);
 
@@ -122,9 +123,7 @@ public sealed class RunnerSet
     // Passwords that are written in the job or given to the run, including its inputs. Viewers may not read them, and a shell or a server may echo them.
     private static IEnumerable<string> LiteralSecrets(WorkSpec work) => work switch
     {
-        ShellWork shell => from one in shell.Environment
-                           where SecretNames.Includes(one.Key) && !SecretNames.IsLocation(one.Key) && one.Key != "PWD"
-                           select one.Value,
+        ShellWork shell => SecretForms.ValuesIn(shell.Environment),
         ConnectorWork connector => new[] { "password", "token", "credentials", "nkeySeed" }.Select(connector.Text).OfType<string>(),
         _ => [],
     };

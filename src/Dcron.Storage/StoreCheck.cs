@@ -4,6 +4,7 @@ using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Membership;
+using Dcron.Runners.Platform;
 using Dcron.Storage.Copy;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Options;
@@ -129,7 +130,7 @@ public static class StoreCheck
     {
         try
         {
-            Directory.CreateDirectory(folder);
+            PrivateFile.CreateFolder(folder);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -142,6 +143,8 @@ public static class StoreCheck
     {
         try
         {
+            // SQLite gives its log the permissions of the database.
+            if (store.IsSqlite) PrivateFile.CreateIfMissing(FileOf(store));
             // Without pooling, so that the next attempt sees a file that was replaced or made writable.
             await using DbConnection connection = store.IsSqlite
                 ? new SqliteConnection(new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString())

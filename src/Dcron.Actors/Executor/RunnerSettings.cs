@@ -41,6 +41,7 @@ public static class RunnerSettings
             AllowByLabel = [.. Entries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ListsIn(label.Value)))],
             ProtectedPaths = [.. ProtectedPaths(config, data)],
             PrivateOutputFiles = own.GetBoolean("private-output-files"),
+            CompleteOutputFiles = own.GetBoolean("complete-output-files"),
             OutputFileLimit = own.GetByteSize("output-file-limit") ?? 0,
             InheritEnvironment = [.. own.GetStringList("inherit-environment")],
             CredentialVariables = [.. CredentialVariables(config)],

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;
 
@@ -32,14 +33,8 @@ public sealed record RollbackFile(string Path)
 
     public void Write(RollbackNotice notice)
     {
-        Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
-        using (var file = File.Create(Path + ".new"))
-        {
-            JsonSerializer.Serialize(file, notice);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(Path + ".new", Path, overwrite: true);
+        PrivateFile.CreateFolder(System.IO.Path.GetDirectoryName(Path)!);
+        PrivateFile.Write(Path, JsonSerializer.SerializeToUtf8Bytes(notice));
     }
 
     /// <summary>A newer notice stays.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dcron.Application.Options;
 using Dcron.Core.Alerts;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Alerts;
 
@@ -47,9 +48,8 @@ public sealed partial class OutageState
 
     private void Save() => Guarded(() =>
     {
-        Directory.CreateDirectory(options.DataDir);
-        File.WriteAllBytes(FilePath + ".new", JsonSerializer.SerializeToUtf8Bytes(Book.Whole, Form));
-        File.Move(FilePath + ".new", FilePath, overwrite: true);
+        PrivateFile.CreateFolder(options.DataDir);
+        PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(Book.Whole, Form));
     });
 
     // A full disk may be the very trouble that is to be told.

@@ -6,6 +6,7 @@ using Dcron.Core.Files;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Hosting;
 
@@ -59,7 +60,7 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         foreach (var name in CrontabReader.Read(text, new CrontabOptions()).Jobs.Select(job => job.FormerName).OfType<JobId>())
             if (await WhenSchedulerAnswersAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);
         var crontab = CrontabReader.Read(text, new CrontabOptions { Exists = existing.Contains });
-        await File.WriteAllTextAsync(unfinished, $"Jobs of {file} are being loaded.\n", cancel);
+        PrivateFile.Write(unfinished, $"Jobs of {file} are being loaded.\n");
         if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
         foreach (var note in crontab.Notes) log.LogWarning("{File}, {Note}", file, note.ToString());
         foreach (var job in crontab.Jobs)

@@ -25,6 +25,12 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     /// <inheritdoc cref="ExecutionPolicy.PrivateOutputFiles"/>
     public bool IsPrivate { get; init; }
 
+    /// <inheritdoc cref="ExecutionPolicy.CompleteOutputFiles"/>
+    public bool AppearsComplete { get; init; }
+
+    /// <summary>Where it is written while it must not be seen. Programs that collect <c>*.log</c> or visible files ignore this name.</summary>
+    internal string PartPath => Path.Combine(Path.GetDirectoryName(FullPath)!, $".{Path.GetFileNameWithoutExtension(FullPath)}.tmp");
+
     /// <summary>Null: the node's account.</summary>
     public (uint User, uint Group)? Owner { get; init; }
 
@@ -44,6 +50,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
             Limit = allow.OutputFileLimit,
             BodyOnly = copy.BodyOnly,
             IsPrivate = allow.PrivateOutputFiles,
+            AppearsComplete = allow.CompleteOutputFiles,
             Owner = allow.PrivateOutputFiles && attempt.Work is ShellWork { User: { } user } ? OwnerOf(user) : null,
         };
     }
@@ -53,22 +60,26 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         [.. attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File).Select(copy => Of(attempt, copy, allow))];
 
     /// <summary>Blocks on the file system.</summary>
-    internal FileStream Create()
+    /// <param name="path">Either <see cref="FullPath"/> or <see cref="PartPath"/>.</param>
+    internal FileStream Create(string path)
     {
-        var folder = Path.GetDirectoryName(FullPath)!;
+        var folder = Path.GetDirectoryName(path)!;
         if (RealPath.Of(folder) != RealFolder) throw FolderReplaced();
         Directory.CreateDirectory(folder);
         // A job knows this name, and may have left a link under it.
-        File.Delete(FullPath);
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.Read | FileShare.Delete, BufferSize = 0 };
+        File.Delete(path);
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.Read | FileShare.Delete, BufferSize = 0,
+        };
         if (IsPrivate && !OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        var stream = new FileStream(FullPath, options);
+        var stream = new FileStream(path, options);
         try
         {
             // A process of the job may have replaced the folder by a link in between.
-            if (!IsInPlace(stream)) throw FolderReplaced();
+            if (!IsAt(path, stream)) throw FolderReplaced();
             if (Owner is var (user, group) && LibC.fchown((int)stream.SafeFileHandle.DangerousGetHandle(), user, group) != 0)
-                throw new IOException($"the owner of '{FullPath}' cannot be changed to the user with ID {user}");
+                throw new IOException($"the owner of '{path}' cannot be changed to the user with ID {user}");
             return stream;
         }
         catch
@@ -78,10 +89,10 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         }
     }
 
-    /// <summary>Whether the open file has its name in the checked folder. A file system that ignores case may report another spelling.</summary>
-    internal bool IsInPlace(FileStream stream) => File.Exists(FullPath)
+    /// <summary>Whether the open file has this name in the checked folder. A file system that ignores case may report another spelling.</summary>
+    internal bool IsAt(string path, FileStream stream) => File.Exists(path)
         && (SmallFile.PathOf(stream.SafeFileHandle) is not { } real
-            || real.Equals(Path.Combine(RealFolder, Path.GetFileName(FullPath)), StringComparison.OrdinalIgnoreCase));
+            || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase));
 
     private IOException FolderReplaced() => new($"the folder is no longer '{RealFolder}', which the execution policy allowed");
 

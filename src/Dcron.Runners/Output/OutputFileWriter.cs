@@ -30,12 +30,13 @@ internal sealed class OutputFileWriter
     private TaskCompletionSource? arrived, room;
     private int maxPending = MaxPending;
     private bool isClosed;
+    private string path;
     private FileStream? stream;
     private long written;
 
     public OutputFileWriter(OutputFile file, TimeProvider clock)
     {
-        (File, this.clock) = (file, clock);
+        (File, this.clock, path) = (file, clock, file.AppearsComplete ? file.PartPath : file.FullPath);
         _ = CopyAsync();
     }
 
@@ -151,7 +152,7 @@ internal sealed class OutputFileWriter
 
     private void Open()
     {
-        var created = File.Create();
+        var created = File.Create(path);
         lock (gate) stream = created;
         if (failure.Task.IsCompleted) created.Dispose();
     }
@@ -159,8 +160,30 @@ internal sealed class OutputFileWriter
     private void Close()
     {
         WriteSlice([], isLast: true);
-        if (!File.IsInPlace(stream!)) throw new IOException($"'{File.FullPath}' was moved or deleted while the attempt ran");
+        Publish();
+    }
+
+    private void Publish()
+    {
+        if (!File.IsAt(path, stream!)) WriteAgain();
         stream!.Dispose();
+        if (path != File.FullPath) System.IO.File.Move(path, File.FullPath, overwrite: true);
+    }
+
+    // Somebody has moved or deleted the file, as a script that collects finished files would. The open handle still has all of it.
+    private void WriteAgain()
+    {
+        using var removed = stream!;
+        var (length, buffer) = (removed.Position, new byte[MaxPending]);
+        path = File.PartPath;
+        Open();
+        for (long at = 0; at < length;)
+        {
+            var read = RandomAccess.Read(removed.SafeFileHandle, buffer.AsSpan(0, (int)Math.Min(buffer.Length, length - at)), at);
+            if (read == 0) throw new IOException($"'{File.FullPath}' was truncated and removed while the attempt ran");
+            File.Write(stream!, buffer.AsMemory(0, read));
+            at += read;
+        }
     }
 
     private void Write(ReadOnlySpan<byte> bytes)
@@ -189,6 +212,7 @@ internal sealed class OutputFileWriter
 
         var cut = $"cut at {ByteSizeText.Format(File.Limit)} by {OutputFile.LimitKey}";
         File.Write(stream!, Encoding.UTF8.GetBytes($"\n[... {cut} ...]\n"));
+        Publish();
         throw new IOException($"'{File.FullPath}' is {cut}");
     }
 

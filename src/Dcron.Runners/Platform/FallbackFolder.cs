@@ -89,6 +89,7 @@ public sealed class FallbackFolder(string folder)
     {
         try
         {
+            PrivateFile.CreateIfMissing(path);
             return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException) when (File.Exists(path))

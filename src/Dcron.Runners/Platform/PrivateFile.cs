@@ -14,10 +14,7 @@ public static class PrivateFile
     public static void Write(string path, byte[] content)
     {
         var beside = path + ".new";
-        File.Delete(beside);
-        var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) how.UnixCreateMode = Own;
-        using (var file = OperatingSystem.IsWindows() ? PrivateAccess.CreateFile(beside) : new FileStream(beside, how))
+        using (var file = Create(beside))
         {
             file.Write(content);
             file.Flush(flushToDisk: true);
@@ -30,10 +27,34 @@ public static class PrivateFile
         RandomAccess.FlushToDisk(folder);
     }
 
+    /// <summary>Replaces whatever has this name.</summary>
+    public static FileStream Create(string path)
+    {
+        File.Delete(path);
+        return CreateNew(path);
+    }
+
+    /// <summary>For a file that a library would create with wider permissions. A failure is left for that library to report.</summary>
+    public static void CreateIfMissing(string path)
+    {
+        try
+        {
+            // Never opened if it exists: closing it would release the process's locks on it.
+            if (!File.Exists(path)) CreateNew(path).Dispose();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+        }
+    }
+
     /// <summary>One that is there stays as it is.</summary>
     public static void CreateFolder(string path)
     {
         if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(path);
         else Directory.CreateDirectory(path, Own | UnixFileMode.UserExecute);
     }
+
+    private static FileStream CreateNew(string path) => OperatingSystem.IsWindows()
+        ? PrivateAccess.CreateFile(path)
+        : new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Own });
 }

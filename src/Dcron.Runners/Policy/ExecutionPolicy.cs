@@ -22,11 +22,14 @@ public sealed class ExecutionPolicy
         ofNode = new AllowLists(Section, options.Allow, own);
         onlyOfNode = [ofNode];
         ofLabels = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
-        (PrivateOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.OutputFileLimit);
+        (PrivateOutputFiles, CompleteOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.CompleteOutputFiles, options.OutputFileLimit);
     }
 
     /// <summary>Only the job's account may read the files that its output is copied to.</summary>
     public bool PrivateOutputFiles { get; }
+
+    /// <summary>A file that output is copied to appears only when its attempt has ended.</summary>
+    public bool CompleteOutputFiles { get; }
 
     /// <inheritdoc cref="RunnerOptions.OutputFileLimit"/>
     public long OutputFileLimit { get; }

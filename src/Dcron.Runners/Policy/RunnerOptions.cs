@@ -16,6 +16,8 @@ public sealed record RunnerOptions
 
     public bool PrivateOutputFiles { get; init; }
 
+    public bool CompleteOutputFiles { get; init; }
+
     /// <summary>Bytes of output that a file copy takes; 0: no limit.</summary>
     public long OutputFileLimit { get; init; } = 1L << 30;
 

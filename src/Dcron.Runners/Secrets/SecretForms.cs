@@ -15,6 +15,12 @@ internal static partial class SecretForms
     // At which base64(1) and openssl wrap.
     private static readonly int[] LineWidths = [76, 64];
 
+    /// <summary>The values of the variables that have sensitive names.</summary>
+    public static IEnumerable<string> ValuesIn(IEnumerable<KeyValuePair<string, string>> variables) =>
+        from variable in variables
+        where SecretNames.Includes(variable.Key) && !SecretNames.IsLocation(variable.Key) && variable.Key != "PWD"
+        select variable.Value;
+
     public static byte[][] Of(IEnumerable<string> secrets)
     {
         var values = secrets.SelectMany(secret => SecretParts.Of(secret).Prepend(secret)).Where(value => value.Length >= Shortest).Distinct().ToList();

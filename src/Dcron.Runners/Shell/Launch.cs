@@ -104,7 +104,7 @@ public sealed record Launch(
     private static (Dictionary<string, string> Inherited, Dictionary<string, string> Own) EnvironmentOf(
         ShellWork work, Run run, Account? account, NodeEnvironment node)
     {
-        var inherited = run.Cron is { InheritsEnvironment: true } ? node.CopyWithoutCredentials(run.Rules.Inherited) : node.Copy(run.Rules.Inherited);
+        var inherited = node.Copy(run.Rules.Inherited, isContainer: run.Cron is { InheritsEnvironment: true });
         var own = new Dictionary<string, string>(inherited.Comparer);
         if (!OperatingSystem.IsWindows()) inherited.TryAdd("PATH", Programs.DefaultPath);
         if (account is not null) ActAs(account, work, own);

@@ -20,7 +20,7 @@ public sealed class NodeEnvironment
     private static readonly StringComparer Names = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     private readonly Dictionary<string, string> variables = new(Names);
-    private Selection? selection;
+    private Selection? listed, ofContainer;
 
     public NodeEnvironment(IDictionary variables)
     {
@@ -31,20 +31,23 @@ public sealed class NodeEnvironment
         }
     }
 
-    public Dictionary<string, string> Copy(InheritedVariables inherited)
-    {
-        // The selection changes only with a reload.
-        if (selection is not { } known || known.Rule != inherited)
-            selection = known = new Selection(inherited, new(variables.Where(variable => inherited.Includes(variable.Key)), Names));
-        return new(known.Variables, Names);
-    }
+    /// <param name="isContainer">For <c>dcrond --crontab</c>, whose commands get the whole environment but the node's credentials.</param>
+    public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) => new(Select(inherited, isContainer).Variables, Names);
 
-    /// <summary>For <c>dcrond --crontab</c>, whose commands get the container's environment.</summary>
-    public Dictionary<string, string> CopyWithoutCredentials(InheritedVariables inherited) =>
-        new(variables.Where(variable => !inherited.IsCredential(variable.Key)), Names);
+    /// <summary>The <see cref="SecretForms"/> of the sensitive variables in such a <see cref="Copy"/>.</summary>
+    internal byte[][] SecretsIn(InheritedVariables inherited, bool isContainer) => Select(inherited, isContainer).Secrets;
 
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, Names);
+
+    // A selection changes only with a reload.
+    private Selection Select(InheritedVariables rule, bool isContainer)
+    {
+        ref var cached = ref isContainer ? ref ofContainer : ref listed;
+        if (cached is { } known && known.Rule == rule) return known;
+        var chosen = new Dictionary<string, string>(variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.Includes(one.Key)), Names);
+        return cached = new Selection(rule, chosen, SecretForms.Of(SecretForms.ValuesIn(chosen)));
+    }
 
     private static bool ConfiguresTheNode(string name) =>
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
@@ -52,5 +55,5 @@ public sealed class NodeEnvironment
         || name.StartsWith(SecretSources.VariablePrefix, StringComparison.OrdinalIgnoreCase)
         || OfTheServiceManager.Contains(name, StringComparer.Ordinal);
 
-    private sealed record Selection(InheritedVariables Rule, Dictionary<string, string> Variables);
+    private sealed record Selection(InheritedVariables Rule, Dictionary<string, string> Variables, byte[][] Secrets);
 }

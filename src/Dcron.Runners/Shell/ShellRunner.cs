@@ -12,9 +12,9 @@ namespace Dcron.Runners.Shell;
 /// <param name="shims">Where the supervisor runs; null: in this process.</param>
 public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 {
-    private readonly NodeEnvironment environment = new(Environment.GetEnvironmentVariables());
-
     public string Kind => ShellWork.KindName;
+
+    internal NodeEnvironment Variables { get; init; } = new(Environment.GetEnvironmentVariables());
 
     internal Unix Unix { get; init; } = Unix.Current;
 
@@ -40,8 +40,12 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
         }
     }
 
+    /// <summary>What to mask in the output of this run, because it inherits it from the node. Under cron's rules, it inherits nothing.</summary>
+    internal byte[][] InheritedSecrets(Run run) =>
+        run.Cron is { InheritsEnvironment: false } ? [] : Variables.SecretsIn(run.Rules.Inherited, isContainer: run.Cron is not null);
+
     private Command CommandOf(Run run) =>
-        new(Launch.Of((ShellWork)run.Attempt.Work, run, environment, Unix, PamWrapper), run.Rules.Limits, run.Attempt.KillGrace)
+        new(Launch.Of((ShellWork)run.Attempt.Work, run, Variables, Unix, PamWrapper), run.Rules.Limits, run.Attempt.KillGrace)
         {
             Masking = run.Masking,
             OutputFiles = run.OutputFiles,

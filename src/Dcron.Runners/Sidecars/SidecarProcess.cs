@@ -80,7 +80,7 @@ public sealed class SidecarProcess
     private static SidecarProcess Note(int pid, string pidFile, string mark)
     {
         var identity = ProcessIdentity.Of(pid) ?? new ProcessIdentity(pid, 0);
-        File.WriteAllText(pidFile, $"{pid} {identity.Started} {Boot} {mark}");
+        PrivateFile.Write(pidFile, $"{pid} {identity.Started} {Boot} {mark}");
         return new SidecarProcess(identity, pidFile, mark);
     }
 

@@ -89,6 +89,7 @@ public sealed class StoreFolder(string dataDir)
         Require();
         try
         {
+            PrivateFile.CreateIfMissing(In("lock"));
             return new FileStream(In("lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException e)

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
+using Dcron.Runners.Platform;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -34,6 +35,7 @@ internal sealed class SqlAuditStore : IAuditStore
     public static SqlAuditStore OnSqlite(string dataDir)
     {
         var file = Path.Combine(dataDir, "audit.db");
+        PrivateFile.CreateIfMissing(file);
         var source = SqliteFactory.Instance.CreateDataSource(new SqliteConnectionStringBuilder { DataSource = file }.ToString());
         return new(source, file, "PRAGMA journal_mode = WAL", "text");
     }

@@ -133,12 +133,24 @@ public sealed class OutputFileSpec : IDisposable
         Assert.StartsWith($"output\n{NotCopied}{Folder}: the folder is no longer '{Folder}'", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_file_that_was_deleted_meanwhile_leaves_the_output_in_the_history()
+    [Theory]
+    [InlineData("rm $0")]
+    [InlineData("mv $0 $0.collected")]
+    [InlineData("rm -r $(dirname $0)")]
+    public async Task A_file_that_was_collected_meanwhile_is_written_again_whole(string collect)
     {
-        var ended = await RunAsync(Shell($"echo output; until [ -s {Log} ]; do sleep 0.02; done; rm {Log}", inHistory: false));
+        var ended = await RunAsync(Shell($"echo 0; until [ -s {Log} ]; do sleep 0.02; done; sh -c '{collect}' {Log}; seq 200000", inHistory: false));
 
-        Assert.Equal($"output\n{NotCopied}{Folder}: '{Log}' was moved or deleted while the attempt ran]\n", ended.Output.ToText());
+        Assert.Equal((Log, $"0\n{Numbers}"), (ended.Output.ToText(), File.ReadAllText(Log)));
+    }
+
+    [Fact]
+    public async Task A_file_can_be_made_to_appear_only_when_it_is_complete()
+    {
+        await RunAsync(Shell($"echo first; until [ -s {Folder}/.*.tmp ]; do sleep 0.02; done; ls {Folder}; echo last"), "complete-output-files = on");
+
+        Assert.Equal("first\nlast\n", File.ReadAllText(Log));
+        Assert.Single(Directory.GetFiles(Folder));
     }
 
     [Fact]

@@ -156,7 +156,7 @@ internal sealed class StartLedger : IDisposable
     {
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(at))!);
+            PrivateFile.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(at))!);
             ownership = FallbackFolder.TakeLock(at + ".lock");
             TakeOver(Read(fallback?.Latest(at) ?? at));
             PutInPlace();
@@ -255,7 +255,7 @@ internal sealed class StartLedger : IDisposable
             if (attempt.Result is { } result) pending.End(attempt.Id, result);
         }
 
-        File.WriteAllBytes(target + ".new", pending.Written);
+        using (var draft = PrivateFile.Create(target + ".new")) draft.Write(pending.Written);
         file?.Dispose();
         File.Move(target + ".new", target, overwrite: true);
         file = append(target);

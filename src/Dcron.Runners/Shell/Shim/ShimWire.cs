@@ -75,7 +75,7 @@ internal static class ShimWire
     private static Proto.FileCopy ToProto(OutputFile file)
     {
         var proto = new Proto.FileCopy { Job = file.Job.Value, Folder = file.Folder, FullPath = file.FullPath, RealFolder = file.RealFolder };
-        (proto.Limit, proto.IsPrivate) = (file.Limit, file.IsPrivate);
+        (proto.Limit, proto.IsPrivate, proto.AppearsComplete) = (file.Limit, file.IsPrivate, file.AppearsComplete);
         if (file.Owner is var (user, group)) (proto.OwnerUser, proto.OwnerGroup) = (user, group);
         return proto;
     }
@@ -84,6 +84,7 @@ internal static class ShimWire
     {
         Limit = proto.Limit,
         IsPrivate = proto.IsPrivate,
+        AppearsComplete = proto.AppearsComplete,
         Owner = proto.HasOwnerUser ? (proto.OwnerUser, proto.OwnerGroup) : null,
     };
 
