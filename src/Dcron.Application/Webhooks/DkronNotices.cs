@@ -34,7 +34,22 @@ public sealed class DkronNotices(DkronWebhooks webhooks, string nodeName, IDcron
         }
 
         var shown = Executions(view);
-        if (shown.Count > 0) await post.SendAsync(() => webhook.Fill(name => Value(name, shown, execution.Outcome == Outcome.Succeeded)), execution.Id, cancel);
+        if (shown.Count == 0) return;
+        await post.SendAsync(() => webhook.Fill(name => Value(name, shown, execution.Outcome == Outcome.Succeeded)), execution.Id, cancel, RefreshAsync);
+
+        // The output may have been deleted meanwhile.
+        async Task RefreshAsync()
+        {
+            try
+            {
+                var fresh = await client.FindExecutionAsync(execution.Id, cancel);
+                shown = IsWhole(fresh, execution) && Executions(fresh) is { Count: > 0 } whole ? whole : shown.ConvertAll(one => one with { Output = null });
+            }
+            catch (SchedulerUnavailableException)
+            {
+                // Then nobody can delete it either.
+            }
+        }
     }
 
     private async Task<ExecutionView?> FindAsync(ExecutionId id, CancellationToken cancel)

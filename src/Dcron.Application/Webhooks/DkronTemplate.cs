@@ -28,11 +28,10 @@ public sealed partial class DkronTemplate
         foreach (Match action in Action().Matches(text))
         {
             if (variables.Contains(Value().Match(action.Value).Groups["name"].Value)) continue;
-            // One that is not closed reaches over what follows, where a key may stand.
-            var isClosed = action.Value.EndsWith("}}", StringComparison.Ordinal) && action.Value.LastIndexOf("{{", StringComparison.Ordinal) == 0;
-            var shown = isClosed ? action.Value : string.Join(' ', action.Value.Split(' ', '"', '}').Take(2));
-            throw new FormatException(
-                $"unsupported expression '{shown}': use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}");
+            // Only a variable's name is quoted, because a body may hold a credential.
+            var name = Value().Match(action.Value).Groups["name"] is { Success: true } unknown ? $" '.{unknown.Value}'" : "";
+            throw new FormatException($"unsupported expression{name} at character {action.Index + 1}: "
+                + $"use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}");
         }
 
         return new DkronTemplate(text);

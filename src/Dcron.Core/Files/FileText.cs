@@ -5,8 +5,6 @@ namespace Dcron.Core.Files;
 /// <summary>The one reader of text that people wrote into a file: UTF-8, or UTF-16 and UTF-32 with their marks. No byte is replaced or guessed at.</summary>
 public static class FileText
 {
-    private const int LongestShown = 60;
-
     // UTF-32 first: its mark in little-endian begins with that of UTF-16.
     private static readonly Encoding[] Marked =
     [
@@ -63,22 +61,17 @@ public static class FileText
         var at = Math.Clamp(wrong, 0, bytes.Length - 1);
         var line = 1 + bytes[..at].Count((byte)'\n');
         var start = bytes[..at].LastIndexOfAny((byte)'\n', (byte)'\r') + 1;
+        var place = $"line {line}, column {1 + Encoding.UTF8.GetCharCount(bytes[start..at])}";
         var length = bytes[start..].IndexOfAny((byte)'\n', (byte)'\r');
-        var shown = bytes.Slice(start, length < 0 ? bytes.Length - start : length);
-        var mostly = Encoding.UTF8.GetString(shown);
-        if (mostly.Any(c => c is > '\u007F' and not '\uFFFD'))
-            return $"is not valid UTF-8: line {line} contains an invalid character, '{Cut(mostly)}'; retype it";
+        var whole = bytes.Slice(start, length < 0 ? bytes.Length - start : length);
+        if (Encoding.UTF8.GetString(whole).Any(c => c is > '\u007F' and not '\uFFFD'))
+            return $"is not valid UTF-8: {place} has an invalid character; retype it";
 
-        // What most files that are not UTF-8 are; whoever sees the line knows whether this one is.
-        var text = Cut(CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetString(shown));
-        if (text.Any(char.IsControl)) return $"is not valid UTF-8 (line {line})";
-        return $"is not valid UTF-8; in windows-1252, line {line} reads '{text}'. If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8";
-    }
-
-    private static string Cut(string line)
-    {
-        var text = line.Trim().Replace('\t', ' ');
-        return text.Length > LongestShown ? text[..LongestShown] + "..." : text;
+        // The most common other encoding. Only the one character is shown, because its line may hold a credential.
+        var text = CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetString(whole);
+        if (text.Any(c => char.IsControl(c) && c != '\t')) return $"is not valid UTF-8 (line {line})";
+        return $"is not valid UTF-8; in windows-1252, {place} reads '{text[at - start]}'. "
+            + "If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8";
     }
 }
 

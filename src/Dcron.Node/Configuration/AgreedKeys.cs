@@ -1,9 +1,6 @@
 using System.Collections.Immutable;
-using System.Globalization;
-using Akka.Configuration;
 using Dcron.Application.Alerts;
 using Dcron.Core.Nodes;
-using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
@@ -23,39 +20,35 @@ internal static class AgreedKeys
     private static readonly string[] TimesOfAll = ["dcron.executor.warrant"];
 
     /// <summary>What a node of these roles tells, by key; the same value has the same text, however it was written.</summary>
-    public static ImmutableSortedDictionary<string, string> Of(Settings settings, IReadOnlyCollection<string> roles)
+    public static ImmutableSortedDictionary<string, string> Of(SettingsReader keys, IReadOnlyCollection<string> roles)
     {
         var told = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         var schedules = roles.Contains(NodeRoles.Scheduler);
         if (schedules)
         {
-            foreach (var key in OfSchedulers) told[key] = Number(Text(settings, key));
-            foreach (var key in TimesOfSchedulers) told[key] = Duration(Text(settings, key));
-            told[Labels] = LabelsOf(settings);
-            told[AlertSettings.Section] = AlertKeys.Receivers(settings);
-            told["store"] = StoreOf(settings);
+            foreach (var key in OfSchedulers) told[key] = $"{keys.Number(key)}";
+            foreach (var key in TimesOfSchedulers) told[key] = DurationText.Format(keys.Duration(key));
+            told[Labels] = LabelsOf(keys);
+            told[AlertSettings.Section] = ReceiversOf(keys);
+            told["store"] = StoreOf(keys);
         }
 
         if (schedules || roles.Contains(NodeRoles.Executor))
-            foreach (var key in TimesOfAll) told[key] = Duration(Text(settings, key));
+            foreach (var key in TimesOfAll) told[key] = DurationText.Format(keys.Duration(key));
         return told.ToImmutable();
     }
 
     // A file is its node's alone: another scheduler node would take over without the jobs.
-    private static string StoreOf(Settings settings) =>
-        Text(settings, "akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal) ? "etcd"
-        : Text(settings, "akka.persistence.journal.sql.provider-name").StartsWith("SQLite", StringComparison.Ordinal) ? $"SQLite of {Text(settings, "dcron.node.name")}"
+    private static string StoreOf(SettingsReader keys) =>
+        keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal) ? "etcd"
+        : keys.Text("akka.persistence.journal.sql.provider-name").StartsWith("SQLite", StringComparison.Ordinal) ? $"SQLite of {keys.Text("dcron.node.name")}"
         : "PostgreSQL";
 
-    private static string LabelsOf(Settings settings)
-    {
-        var limits = settings.Under(Labels).Select(s => $"{string.Join('.', HoconPath.Split(s.Path).Skip(3))}:{Number(s.Text ?? "")}").Order(StringComparer.Ordinal).ToList();
-        return limits.Count == 0 ? "none" : string.Join(' ', limits);
-    }
+    private static string LabelsOf(SettingsReader keys) =>
+        Joined(keys.Entries(Labels).Select(limit => $"{limit.Name}:{keys.Number(limit.Value.Path)}").Order(StringComparer.Ordinal));
 
-    private static string Text(Settings settings, string key) => settings.Find(key)?.Text ?? "";
+    // A scheduler node without channels would take over and notify nobody.
+    private static string ReceiversOf(SettingsReader keys) => Joined(new AlertSettingsReader(keys).Read().Policy.Channels.Select(channel => channel.Name));
 
-    private static string Number(string text) => long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) ? number.ToString(CultureInfo.InvariantCulture) : text;
-
-    private static string Duration(string text) => DurationText.Format(ConfigurationFactory.ParseString($"v = {text}").GetTimeSpan("v"));
+    private static string Joined(IEnumerable<string> values) => string.Join(' ', values.DefaultIfEmpty("none"));
 }

@@ -16,12 +16,18 @@ using MailKit.Security;
 namespace Dcron.Node.Configuration;
 
 /// <summary>Makes <see cref="AlertSettings"/> of the keys, and notes all that is wrong with them.</summary>
-internal sealed class AlertSettingsReader(Settings settings, List<Problem> problems)
+internal sealed class AlertSettingsReader(SettingsReader all)
 {
     // Slack splits a text near 4,000 characters, even inside a code block. Teams documents 28 KB, but counts more than the request has.
     private const int SlackSize = 4000, TeamsSize = 20_000, LeastSize = 1000;
 
-    private static readonly TimeSpan LeastRepeat = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Week = TimeSpan.FromDays(7);
+
+    private static readonly Expected Repeat = new(
+        "a duration from 1m to 7d, or off", "4h", text => text is "" or "off" || Expected.Between(TimeSpan.FromMinutes(1), Week).Accepts(text));
+
+    private static readonly Expected MaxSize =
+        new($"a size of at least {LeastSize} bytes, or 0 for no limit", "20kB", text => SizeOf(text) is 0 or >= LeastSize);
 
     // Each of these types has a channel of its own name, for whoever needs no more than one.
     internal static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
@@ -40,7 +46,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private static readonly Expected HeloName = new("a host name or an IP address", "cron-1.example.org",
         text => text.Length == 0 || (Ascii.IsValid(text) && Uri.CheckHostName(text) != UriHostNameType.Unknown));
 
-    private readonly AlertKeys root = new(settings, AlertSettings.Section, problems);
+    private readonly SettingsReader root = all.Under(AlertSettings.Section);
     private readonly List<AlertChannel> channels = [];
     private readonly Dictionary<string, HttpTarget> targets = [];
     private readonly Dictionary<string, DigestSettings> letters = [];
@@ -55,44 +61,44 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
 
     public AlertSettings Read()
     {
-        repeat = root.Interval("repeat", LeastRepeat, TimeSpan.Zero);
+        repeat = ReadRepeat(root, TimeSpan.Zero);
         foreach (var type in Plain)
-            if (root.Under(type) is var keys && keys.Names().Any(key => !keys.List(key).IsEmpty)) ReadChannel(type, type, keys);
+            if (root.Under(type) is var keys && keys.Keys().Any(key => !keys.List(key).IsEmpty)) ReadChannel(type, type, keys);
         ReadEach("channels", (name, keys) => ReadChannel(name, keys.Checked("type", Types, ""), keys));
         ReadEach("letters", ReadLetter);
         var (heartbeat, second) = (root.Under("heartbeat"), TimeSpan.FromSeconds(1));
         return new AlertSettings
         {
             Policy = new AlertPolicy(
-                [.. channels], root.Duration("group-wait", TimeSpan.Zero), root.Duration("retry-for", TimeSpan.Zero), root.Duration("node-grace", second),
-                root.Number("output-lines", 0, 100, 0)),
+                [.. channels], root.Duration("group-wait", TimeSpan.Zero, Week), root.Duration("retry-for", TimeSpan.Zero, Week),
+                root.Duration("node-grace", second, Week), root.Number("output-lines", 0, 100, 0)),
             Targets = targets,
             Letters = letters,
             Zones = zones,
             MailServers = mailServers,
             KeyDir = root.Text("key-dir", "channel-keys"),
-            ReadChannel = new ManagedChannelReader(settings, DefaultSmtp).Read,
-            Heartbeat = heartbeat.Text("url").Length > 0 ? heartbeat.Url() : null,
-            HeartbeatEvery = heartbeat.Duration("every", second),
-            OutageGrace = root.Duration("outage-grace", second),
+            ReadChannel = new ManagedChannelReader(all.Settings, DefaultSmtp).Read,
+            Heartbeat = heartbeat.IsSet("url") ? heartbeat.Url("url") : null,
+            HeartbeatEvery = heartbeat.Duration("every", second, Week),
+            OutageGrace = root.Duration("outage-grace", second, Week),
         };
     }
 
-    private void ReadEach(string section, Action<string, AlertKeys> read)
+    private void ReadEach(string section, Action<string, SettingsReader> read)
     {
-        var all = root.Under(section);
+        var named = root.Under(section);
         if (root.List(section) is [_, ..]) root.Complain(section, "must be a section with one subsection per name, not a value");
-        foreach (var name in all.Names())
+        foreach (var name in named.Keys())
         {
             if (!ChannelRules.IsName(name))
-                all.Complain(name, "a name may contain only letters, digits, '_' and '-', up to 64 characters");
+                named.Complain(HoconPath.Shorten(name), "a name may contain only letters, digits, '_' and '-', up to 64 characters");
             else if (channels.Exists(other => other.Name == name))
-                all.Complain(name, "another channel or digest already has this name; choose a different one");
-            else read(name, all.Under(name));
+                named.Complain(name, "another channel or digest already has this name; choose a different one");
+            else read(name, named.Under(name));
         }
     }
 
-    private void ReadChannel(string name, string type, AlertKeys keys)
+    private void ReadChannel(string name, string type, SettingsReader keys)
     {
         if (type.Length == 0) return;
         var zone = ZoneOf(keys);
@@ -114,24 +120,24 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             Kinds = [.. AlertWords.Troubles.IntersectBy(keys.Each("kinds", Kinds), AlertWords.Word)],
             Quiet = quiet,
             Groups = keys.Checked("group", Expected.OnOff, groups) is "on" or "true",
-            Repeat = keys.Interval("repeat", LeastRepeat, repeat),
+            Repeat = ReadRepeat(keys, repeat),
         });
-        if (name != type || root.Under("channels").Names().Contains(name)) keys.Close();
+        if (name != type || root.Under("channels").Keys().Contains(name)) keys.Close();
     }
 
     // Without its address there is a problem, and the node does not start.
-    private static HttpTarget ReadTarget(string type, AlertKeys keys) => new()
+    private static HttpTarget ReadTarget(string type, SettingsReader keys) => new()
     {
-        Url = keys.Url()!,
-        Headers = keys.Understood("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
+        Url = keys.Url("url")!,
+        Headers = keys.Parsed("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
         Secret = keys.Text("secret"),
         Method = type == "http" ? HttpMethod.Parse(keys.Checked("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
-        Body = type == "http" ? keys.Understood("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
-        MaxSize = keys.Size("max-size", LeastSize, type switch { "slack" => SlackSize, "teams" => TeamsSize, _ => 0 }),
+        Body = type == "http" ? keys.Parsed("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
+        MaxSize = SizeOf(keys.Checked("max-size", MaxSize, $"{type switch { "slack" => SlackSize, "teams" => TeamsSize, _ => 0 }}")) ?? 0,
         ReturnsErrorCodes = type == "slack",
     };
 
-    private void ReadLetter(string name, AlertKeys keys)
+    private void ReadLetter(string name, SettingsReader keys)
     {
         var (at, zone, window) = (keys.Text("at"), ZoneOf(keys), keys.Text("window", NightWindow.Default));
         var cron = DayTime.TryParse(at, out var time) ? $"{time.Minute} {time.Hour} * * *" : at;
@@ -153,29 +159,35 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         keys.Close();
     }
 
-    private string ZoneOf(AlertKeys keys) => keys.Checked("timezone", Zone, root.Checked("timezone", Zone, "UTC"));
+    private static TimeSpan ReadRepeat(SettingsReader keys, TimeSpan otherwise) =>
+        keys.Checked("repeat", Repeat, "") is { Length: > 0 } text ? Quantity.Duration(text) ?? TimeSpan.Zero : otherwise;
 
-    private static ImmutableArray<string> ReadTo(AlertKeys keys, Expected expected)
+    // The unit is optional here.
+    private static int? SizeOf(string text) => (Quantity.Bytes(text) ?? Quantity.Bytes(text + "B")) is { } bytes ? (int)Math.Min(bytes, int.MaxValue) : null;
+
+    private string ZoneOf(SettingsReader keys) => keys.Checked("timezone", Zone, root.Checked("timezone", Zone, "UTC"));
+
+    private static ImmutableArray<string> ReadTo(SettingsReader keys, Expected expected)
     {
         if (keys.List("to").IsEmpty) keys.Wrong("to", expected.What, expected.Example);
         return [.. keys.Each("to", expected).Distinct()];
     }
 
-    private static ImmutableArray<JobLabel> ReadLabels(AlertKeys keys, string key) =>
+    private static ImmutableArray<JobLabel> ReadLabels(SettingsReader keys, string key) =>
         [.. keys.Each(key, Label).Select(text => JobLabel.TryParse(text, out var label) ? label : default)];
 
     // A channel's own server inherits no credential, because that would be sent to another host.
-    private SmtpSettings MailServerOf(AlertKeys? own)
+    private SmtpSettings MailServerOf(SettingsReader? own)
     {
         var shared = root.Under("smtp");
-        if (own?.Names().Any() != true) return DefaultSmtp ??= ReadSmtp(shared, shared, shared.Path);
+        if (own?.Keys().Any() != true) return DefaultSmtp ??= ReadSmtp(shared, shared, shared.Path);
         var server = ReadSmtp(own, shared, "smtp");
         own.Close();
         return server;
     }
 
     /// <param name="shared">Has the settings that belong to the node.</param>
-    private static SmtpSettings ReadSmtp(AlertKeys keys, AlertKeys shared, string section)
+    private static SmtpSettings ReadSmtp(SettingsReader keys, SettingsReader shared, string section)
     {
         if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown)
             keys.Wrong("host", "the mail server's host name, without a port", "smtp.example.org");
@@ -197,15 +209,15 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             From = from!,
             User = keys.Text("user"),
             Password = keys.Text("password"),
-            Authorities = shared.Text("ca-file") is { Length: > 0 } file ? ReadAuthorities(shared, file) : "",
+            Authorities = shared.FilePath("ca-file") is { } file ? ReadAuthorities(shared, file) : "",
             HeloName = shared.Checked("helo-name", HeloName, ""),
             OAuth = keys == shared ? ReadOAuth(keys, keys.Under("oauth")) : null,
         };
     }
 
-    private static OAuthSettings? ReadOAuth(AlertKeys smtp, AlertKeys keys)
+    private static OAuthSettings? ReadOAuth(SettingsReader smtp, SettingsReader keys)
     {
-        if (keys.Names().All(key => keys.List(key).IsEmpty)) return null;
+        if (keys.Keys().All(key => keys.List(key).IsEmpty)) return null;
         // The request carries the client secret.
         if (!Uri.TryCreate(keys.Text("token-url"), UriKind.Absolute, out var url) || !(url.Scheme == "https" || url is { Scheme: "http", IsLoopback: true }))
             keys.Wrong("token-url", "an https URL", "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\"");
@@ -216,11 +228,11 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         return new OAuthSettings { TokenUrl = url!, ClientId = keys.Text("client-id"), ClientSecret = keys.Text("client-secret"), Scope = keys.Text("scope") };
     }
 
-    private static string ReadAuthorities(AlertKeys keys, string file)
+    private static string ReadAuthorities(SettingsReader keys, string file)
     {
         try
         {
-            var pem = File.ReadAllText(HoconFile.FullPath(file));
+            var pem = File.ReadAllText(file);
             X509Certificate2.CreateFromPem(pem).Dispose();
             return pem;
         }

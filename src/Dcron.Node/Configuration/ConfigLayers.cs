@@ -8,16 +8,24 @@ internal static class ConfigLayers
 {
     public const string DataDirKey = "dcron.data-dir";
 
-    private static readonly Lazy<Settings> Below = new(() =>
-    {
-        var settings = new Settings();
-        settings.Set(References());
-        settings.Set(Base());
-        return settings;
-    });
+    private static readonly Lazy<Settings> Below = new(() => new Settings(References().Concat(Base())));
 
     /// <summary>Both layers in one.</summary>
     public static IEnumerable<Setting> Defaults => Below.Value.All;
+
+    /// <summary>What these files set, in order. Each can refer to the defaults, to <paramref name="earlier"/> and to the files before it.</summary>
+    /// <exception cref="ConfigException">A file is missing or invalid.</exception>
+    public static List<Setting> Load(IEnumerable<string> files, IEnumerable<Setting>? earlier = null)
+    {
+        var (below, read) = (new Settings(Defaults.Concat(earlier ?? [])), new List<Setting>());
+        foreach (var settings in files.Select(file => HoconFile.Load(file, below)))
+        {
+            read.AddRange(settings);
+            below.Set(settings);
+        }
+
+        return read;
+    }
 
     /// <summary>Those of the settings that say something else.</summary>
     public static IEnumerable<Setting> BeyondDefaults(Settings settings) =>
@@ -27,8 +35,8 @@ internal static class ConfigLayers
     /// <exception cref="ConfigException">That is no path.</exception>
     public static string DataDirOf(IEnumerable<Setting> given) => Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
     {
-        { Text: { Length: > 0 } path } when !path.Contains('\0') => Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path)),
-        var wrong => throw new ConfigException(DataDirKey, $"'{wrong.Show()}' ({wrong.Origin}) is invalid: expected a directory"),
+        { Text: { Length: > 0 } path } when Expected.FilePath.Accepts(path) => Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path)),
+        var wrong => throw new ConfigException([wrong.Invalid("a directory")]),
     };
 
     /// <summary>Every dcron.* key with its default.</summary>

@@ -20,7 +20,7 @@ internal static class ConfigReload
     public static readonly ImmutableArray<string> RunnerSections =
     [
         "dcron.executor.allow", "dcron.executor.allow-by-label", AttemptLimits.Section, InheritedVariables.Key, "dcron.executor.private-output-files",
-        ExecutorKeys.SecretsSection, "dcron.executor.secrets-require-rule", "dcron.executor.output-file-limit",
+        ExecutorKeys.SecretsSection, "dcron.executor.secrets-require-rule", "dcron.executor.output-file-limit", "dcron.executor.complete-output-files",
     ];
 
     private static readonly ImmutableArray<string> Sections = [Tags, Limits, AlertSettings.Section, "dcron.log.level", .. RunnerSections];
@@ -53,10 +53,10 @@ internal static class ConfigReload
     /// <summary><paramref name="running"/> with the reloadable settings of <paramref name="read"/>.</summary>
     public static NodeConfig Merge(NodeConfig running, NodeConfig read)
     {
-        var given = new Settings();
-        given.Set(running.Given.All.Where(setting => !IsReloadable(setting.Path)).Concat(read.Given.All.Where(setting => IsReloadable(setting.Path))));
+        var given = new Settings(
+            running.Given.All.Where(setting => !IsReloadable(setting.Path)).Concat(read.Given.All.Where(setting => IsReloadable(setting.Path))));
         var tags = TagsOf(running, read);
-        var agreed = AgreedOf(running).SetItems(AgreedKeys.Of(given, running.Roles).Where(setting => IsReloadable(setting.Key)));
+        var agreed = AgreedOf(running).SetItems(AgreedKeys.Of(new SettingsReader(given), running.Roles).Where(setting => IsReloadable(setting.Key)));
         var roles = new Setting(TrustSettings.RolesKey, null, [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)], "derived");
         var hocon = Sections.Add("akka.loglevel").Aggregate(running.Hocon.Root, (root, path) => Replace(root, path.Split('.'), read.Hocon.GetValue(path)));
         return running with
@@ -75,8 +75,8 @@ internal static class ConfigReload
     {
         if ((fallback.Name, fallback.DataDir) != (read.Name, read.DataDir))
             throw new ConfigException(fallback.Name != read.Name ? TrustSettings.NameKey : ConfigLayers.DataDirKey, "has changed. Restart the node");
-        var given = new Settings();
-        given.Set(read.Given.All.Where(setting => !IsInUse(setting.Path)).Concat(fallback.Given.All.Where(setting => IsInUse(setting.Path))));
+        var given = new Settings(
+            read.Given.All.Where(setting => !IsInUse(setting.Path)).Concat(fallback.Given.All.Where(setting => IsInUse(setting.Path))));
         return read with { Given = given, Crontabs = fallback.Crontabs, Telemetry = null };
 
         static bool IsInUse(string path) => !IsReloadable(path) && path != FallbackConfig.ConnectorsKey

@@ -20,16 +20,18 @@ internal static class ConnectionRules
     /// <summary>Why the node has to be a member, as a clause; null: it has not.</summary>
     public static string? WhyMember(Settings settings)
     {
-        var own = $"@{NodeAddress.Of(NodeAddress.HostOf(settings), 0)[..^1]}{settings.Find($"{NodeAddress.Remoting}.port")?.Text}";
-        var seeds = settings.Find(NodeAddress.SeedsKey)?.List ?? [];
-        return settings.Find(TrustSettings.RolesKey)?.List is not [NodeRoles.Executor] ? "it has a role other than executor"
-            : seeds.Any(seed => seed.EndsWith(own, StringComparison.Ordinal)) ? "it is a seed node, which other nodes use to join"
-            : settings.Find("dcron.first-start.crontab")?.Text?.Length > 0 ? "it loads the jobs in dcron.first-start.crontab"
+        var keys = new SettingsReader(settings);
+        var own = $"@{NodeAddress.Of(NodeAddress.HostOf(settings), 0)[..^1]}{keys.Text($"{NodeAddress.Remoting}.port")}";
+        return keys.List(TrustSettings.RolesKey) is not [NodeRoles.Executor] ? "it has a role other than executor"
+            : keys.List(NodeAddress.SeedsKey).Any(seed => seed.EndsWith(own, StringComparison.Ordinal)) ? "it is a seed node, which other nodes use to join"
+            : keys.IsSet("dcron.first-start.crontab") ? "it loads the jobs in dcron.first-start.crontab"
             : !FitsRemoting(settings) ? "akka.remote configures Akka's own transport or TLS"
             : null;
     }
 
-    public static IEnumerable<Problem> Check(Settings settings) => settings.Find(Key)?.Text == "link" && WhyMember(settings) is { } why
-        ? [new Problem(Key, $"is set to link, but this node must be a cluster member: {why}", "auto")]
-        : [];
+    public static void Check(SettingsReader keys)
+    {
+        if (keys.Text(Key) == "link" && WhyMember(keys.Settings) is { } why)
+            keys.Complain(Key, $"is set to link, but this node must be a cluster member: {why}", "auto");
+    }
 }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Connectors;
 using Dcron.Core.Nodes;
-using Dcron.Node.Hocon;
 using Dcron.Runners.Connectors;
 
 namespace Dcron.Node.Configuration;
@@ -10,15 +9,15 @@ namespace Dcron.Node.Configuration;
 internal static class ConnectorKeys
 {
     /// <summary>The tags of an executor, with that of the connectors if it has them.</summary>
-    public static ImmutableSortedDictionary<string, string> Tagged(ImmutableSortedDictionary<string, string> tags, Settings settings, List<Problem> problems)
+    public static ImmutableSortedDictionary<string, string> Tagged(ImmutableSortedDictionary<string, string> tags, SettingsReader keys)
     {
         try
         {
-            return ConnectorFolder.Open(settings.Find(ConnectorFolder.Key)?.Text ?? "").Count > 0 ? tags.SetItem(ConnectorTag.Name, ConnectorTag.Value) : tags;
+            return ConnectorFolder.Open(keys.Text(ConnectorFolder.Key)).Count > 0 ? tags.SetItem(ConnectorTag.Name, ConnectorTag.Value) : tags;
         }
         catch (ConnectorException fault)
         {
-            problems.Add(new Problem(ConnectorFolder.Key, fault.Message));
+            keys.Complain(ConnectorFolder.Key, fault.Message);
             return tags;
         }
     }

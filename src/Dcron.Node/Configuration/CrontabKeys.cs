@@ -15,38 +15,33 @@ internal static class CrontabKeys
     private const string SystemKey = Section + ".system";
     private const string SpoolKey = Section + ".spool";
 
-    public static CrontabSettings Read(Settings settings, ImmutableArray<string> roles, List<Problem> problems, List<string> warnings)
+    public static CrontabSettings Read(SettingsReader keys, ImmutableArray<string> roles, List<string> warnings)
     {
         var read = new CrontabSettings
         {
-            System = [.. (settings.Find(SystemKey)?.List ?? []).Select(path => FullPath(SystemKey, path)).OfType<string>().Distinct()],
+            System = [.. keys.Each(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct()],
             Spool = PathAt(SpoolKey),
             File = PathAt(FileKey),
-            Group = settings.Find(Section + ".group")?.Text ?? "",
+            Group = keys.Text(Section + ".group"),
             Sendmail = PathAt(Section + ".sendmail"),
         };
         if (!read.WatchesAny) return read;
 
         if (OperatingSystem.IsWindows())
-            problems.Add(new Problem(Section, "watched crontabs are not supported on Windows; load the file with 'dcron crontab import'"));
+            keys.Complain(Section, "watched crontabs are not supported on Windows; load the file with 'dcron crontab import'");
         if (!roles.Contains(NodeRoles.Executor))
-            problems.Add(new Problem(Section, "a node needs the executor role to watch crontabs; add it to akka.cluster.roles, or remove these settings"));
+            keys.Complain(Section, "a node needs the executor role to watch crontabs; add it to akka.cluster.roles, or remove these settings");
         if (read.File is { } file && !File.Exists(file))
-            problems.Add(new Problem(FileKey, $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file"));
+            keys.Complain(FileKey, $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file");
         if (read.Spool is { } spool && (File.Exists(spool) || read.System.Contains(spool)))
-            problems.Add(new Problem(SpoolKey, $"{spool} is invalid: expected a directory that holds only users' crontabs", "/var/spool/cron/crontabs"));
+            keys.Complain(SpoolKey, $"{spool} is invalid: expected a directory that holds only users' crontabs", "/var/spool/cron/crontabs");
         foreach (var path in read.System.Append(read.Spool).Where(path => path is not null && !Path.Exists(path)))
             warnings.Add($"{path} ({Section}) does not exist. It is read as soon as it is created");
         return read;
 
-        string? PathAt(string key) => FullPath(key, settings.Find(key)?.Text ?? "");
+        string? PathAt(string key) => FullPath(keys.Checked(key, Expected.FilePath, ""));
 
-        string? FullPath(string key, string path)
-        {
-            if (!path.Any(char.IsControl)) return path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path));
-            problems.Add(new Problem(key, "is invalid: a path cannot contain control characters"));
-            return null;
-        }
+        static string? FullPath(string path) => path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path));
     }
 
     /// <summary>Adds a temporary data directory if <c>dcrond --crontab</c> was given none and cannot write the default one.</summary>

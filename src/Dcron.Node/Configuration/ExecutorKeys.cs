@@ -1,4 +1,3 @@
-using Akka.Configuration;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Work;
@@ -33,8 +32,8 @@ internal static class ExecutorKeys
 
     private static readonly Dictionary<string, Expected> Values = new(StringComparer.Ordinal)
     {
-        [Limits + "memory"] = new("0B, or at least 4MiB", "512MiB", text => Of(text).GetByteSize("v") is 0 or >= 4 << 20),
-        ["dcron.executor.return-grace"] = new("at least 5s", "60s", text => Of(text).GetTimeSpan("v") >= TimeSpan.FromSeconds(5)),
+        [Limits + "memory"] = new("0B, or at least 4MiB", "512MiB", text => Quantity.Bytes(text) is 0 or >= 4 << 20),
+        ["dcron.executor.return-grace"] = new("at least 5s", "60s", text => Quantity.Duration(text) >= TimeSpan.FromSeconds(5)),
         [Limits + "cpu-percent"] = Expected.Between(0, 1_000_000),
         [Limits + "processes"] = Expected.Between(0, 1_000_000),
         [Limits + "cgroup"] = new("auto, off or an absolute path", "auto", text => text is "auto" or "off" || text.StartsWith('/')),
@@ -47,10 +46,8 @@ internal static class ExecutorKeys
     {
         if (setting.Path == SecretsSection || HoconPath.IsUnder(setting.Path, SecretsSection))
         {
-            // The value is not shown: it may be the secret itself.
-            return setting.List is not null && HoconPath.Split(setting.Path).Count == 4 ? CheckEntries(setting, Label) : [new Problem(
-                setting.Path,
-                $"is invalid ({setting.Origin}): expected a secret name and the labels of the jobs that may use it; the secret's value belongs in a file",
+            return setting.List is not null && HoconPath.Split(setting.Path).Count == 4 ? CheckEntries(setting, Label) : [setting.Invalid(
+                "a secret name and the labels of the jobs that may use it; the secret's value belongs in a file",
                 $"{SecretsSection} {{ \"db.password\" = [\"team=db\"] }}")];
         }
 
@@ -59,35 +56,28 @@ internal static class ExecutorKeys
         return HoconPath.Split(setting.Path) is [_, _, _, var label, var list] && Label.Accepts(label) && !label.StartsWith('!')
             && Lists.Contains(list) && setting.List is not null
             ? CheckAs(Allow + list, setting)
-            : [new Problem(
-                setting.Path, $"is invalid ({setting.Origin}): expected a label as name=value, containing lists named {string.Join(", ", Lists)}",
+            : [setting.Invalid(
+                $"a label as name=value, containing lists named {string.Join(", ", Lists)}",
                 $"{LabelSection} {{ \"team=db\" {{ users = [postgres] }} }}")];
     }
 
     private static IEnumerable<Problem> CheckAs(string path, Setting setting)
     {
         if (path == "dcron.executor.orphans" && OperatingSystem.IsWindows() && setting.Show().Equals("adopt", StringComparison.OrdinalIgnoreCase))
-            return [Wrong(setting, "adopt", "kill or wait, because on Windows a command cannot be handed to the node's next process", "kill")];
+            return [setting.Invalid("kill or wait, because on Windows a command cannot be handed to the node's next process", "kill")];
         if (path == Allow + "commands" && setting.List is { Length: > 1 } commands && commands.Contains("*"))
-            return [Wrong(setting, "*", "complete commands, or * alone", "[\"df -h\"]")];
+            return [setting.Invalid("complete commands, or * alone", "[\"df -h\"]")];
         if (Entries.TryGetValue(path, out var entry)) return CheckEntries(setting, entry);
-        return Values.TryGetValue(path, out var value) && !value.Accepts(setting.Show())
-            ? [Wrong(setting, setting.Show(), value.What, value.Example)]
-            : [];
+        return Values.TryGetValue(path, out var value) && !value.Accepts(setting.Show()) ? [setting.Invalid(value.What, value.Example)] : [];
     }
 
     private static IEnumerable<Problem> CheckEntries(Setting setting, Expected expected) =>
-        setting.List is [var first, ..] all && all.All(entry => entry.StartsWith('!'))
-            ? [Wrong(setting, setting.Show(), "at least one allow entry as well", $"[\"*\", \"{first}\"]")]
-            : from entry in setting.List ?? []
-              where entry != "*" && !expected.Accepts(entry.StartsWith('!') ? entry[1..] : entry)
-              select Wrong(setting, entry, expected.What, $"[{expected.Example}]");
-
-    private static Problem Wrong(Setting setting, string found, string expected, string example) =>
-        new(setting.Path, $"'{found}' ({setting.Origin}) is invalid: expected {expected}", example);
+        setting.List is [_, ..] all && all.All(entry => entry.StartsWith('!'))
+            ? [setting.Invalid("at least one allow entry as well", "[\"*\", \"!NAME\"]")]
+            : from entry in (setting.List ?? []).Index()
+              where entry.Item != "*" && !expected.Accepts(entry.Item.StartsWith('!') ? entry.Item[1..] : entry.Item)
+              select setting.Invalid($"{expected.What} in entry {entry.Index + 1}", $"[{expected.Example}]");
 
     private static bool IsScheme(string scheme) =>
         scheme is "http" or "https" or "smtp" or "*" || ConnectorKind.All.Any(kind => kind.Schemes.Contains(scheme));
-
-    private static Config Of(string value) => ConfigurationFactory.ParseString($"v = {value}");
 }

@@ -42,7 +42,7 @@ internal sealed class FallbackConfig
     private FallbackConfig(ConfigException error, IReadOnlyCollection<string> files, List<Setting> overlays)
     {
         var current = Try(() => GivenSettings.Of(files, overlays, []));
-        List<Setting> readable = current ?? [.. files.SelectMany(file => Try(() => HoconFile.Load(file)) ?? []), .. overlays];
+        List<Setting> readable = current ?? [.. files.SelectMany(file => Try(() => ConfigLayers.Load([file])) ?? []), .. overlays];
         var dataDir = ConfigLayers.DataDirOf(CrontabKeys.WithWritableDataDir(readable, []));
         isParsed = current is not null;
         // A file that cannot be parsed may be the node.conf of the data directory.
@@ -63,8 +63,7 @@ internal sealed class FallbackConfig
     private NodeConfig? Build(HostIdentity? host)
     {
         if ((!isParsed && saved is null) || Concerns("crontabs", "executor", "allow")) return null;
-        var all = new Settings();
-        all.Set(ConfigLayers.Defaults.Concat(given));
+        var all = new Settings(ConfigLayers.Defaults.Concat(given));
         var (trust, https) = Certificates(all);
         var name = all.Find(TrustSettings.NameKey)?.Text is { Length: > 0 } known && !Concerns("node") ? known : saved?.Name;
         if (Read(name, host) is not { Crontabs.WatchesAny: true } config || !Directory.Exists(config.CrontabFolder)) return null;
@@ -72,8 +71,7 @@ internal sealed class FallbackConfig
         // The operator may be asking for more protection than the last valid settings have, so the port then stays local and tells no details.
         var isInDoubt = !isParsed || Concerns("http", "auth", "trust", "security");
         var needsTls = AsksForTls(given) || (isInDoubt && AsksForTls(lastValid));
-        var credentials = new Settings();
-        credentials.Set(lastValid.Concat(given).Where(setting => Credentials.Any(section => HoconPath.IsUnder(setting.Path, section))));
+        var credentials = new Settings(lastValid.Concat(given).Where(setting => Credentials.Any(section => HoconPath.IsUnder(setting.Path, section))));
         return config with
         {
             IsFallback = true,
@@ -114,10 +112,10 @@ internal sealed class FallbackConfig
 
     private static (TrustFiles? Trust, CertificateFiles? Https) Certificates(Settings all)
     {
-        var trust = new TrustSettings(all, []).Open();
-        List<Problem> problems = [];
-        if (new TrustSettings(all, problems).Https() is { } https && problems.Count == 0) return (trust, https);
-        if (trust is not null || all.Find(TrustSettings.ClusterKey)?.Text is not { Length: > 0 }) return (trust, null);
+        var trust = new TrustSettings(new SettingsReader(all)).Open();
+        var keys = new SettingsReader(all);
+        if (new TrustSettings(keys).Https() is { } https && keys.ProblemCount == 0) return (trust, https);
+        if (trust is not null || !keys.IsSet(TrustSettings.ClusterKey)) return (trust, null);
 
         // The node's certificate is enough for HTTPS if another file of its directory is damaged.
         var own = Path.Combine(TrustFiles.FolderIn(ConfigLayers.DataDirOf(all.All)), TrustFolder.NodeFile);

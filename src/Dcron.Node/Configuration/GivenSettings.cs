@@ -9,17 +9,16 @@ internal static class GivenSettings
     // A node that was moved by init or join must not come up open because its service still names the old files.
     public static List<Setting> Of(IReadOnlyCollection<string> files, List<Setting> overlays, List<string> warnings)
     {
-        List<Setting> named = [.. files.SelectMany(HoconFile.Load)];
+        var named = ConfigLayers.Load(files);
         var dataDir = ConfigLayers.DataDirOf(named.Concat(overlays));
-        if (named.Exists(NodeFile.IsItsMark) || !NodeFile.IsIn(dataDir)) return [.. files.Count > 0 ? named : HoconFile.Load("single.conf"), .. overlays];
+        if (named.Exists(NodeFile.IsItsMark) || NodeFile.Read(dataDir, named) is not { } written)
+            return [.. files.Count > 0 ? named : HoconFile.Load("single.conf"), .. overlays];
 
-        var (own, below) = (new Settings(), new Settings());
-        own.Set(HoconFile.Load(NodeFile.In(dataDir)).Where(setting => setting.Path != ConfigLayers.DataDirKey));
-        below.Set(named);
+        var own = new Settings(written.Where(setting => setting.Path != ConfigLayers.DataDirKey));
         warnings.AddRange(
-            from setting in ConfigLayers.BeyondDefaults(below)
+            from setting in ConfigLayers.BeyondDefaults(new Settings(named))
             where own.Find(setting.Path) is { } over && over.Show() != setting.Show()
-            select $"{setting.Path} in {setting.Origin} has no effect: {NodeFile.In(dataDir)} overrides it");
+            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeFile.In(dataDir)} overrides it");
         return [.. named, .. own.All, .. overlays];
     }
 }

@@ -22,7 +22,7 @@ internal sealed record HostIdentity(string HostName, string? MachineId)
     public void Keep(string dataDir)
     {
         if (MachineId is null || KeptIn(dataDir) is not null) return;
-        Directory.CreateDirectory(dataDir);
+        PrivateFile.CreateFolder(dataDir);
         PrivateFile.Write(FileIn(dataDir), $"{HostName}\n{MachineId}\n");
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Reflection;
+using Dcron.Core.Access;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
@@ -14,6 +15,8 @@ internal sealed class KnownKeys
     {
         ["dcron.http.port"] = Expected.Port,
         ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
+        ["dcron.auth.limited.max-priority"] = Expected.Between(0, Restrictions.HighestPriority),
+        ["dcron.data-dir"] = Expected.FilePath with { Example = "/var/lib/dcron" },
         ["dcron.auth.mode"] = Expected.OneOf("auto", "required", "anonymous"),
         ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
         ["dcron.node.connection"] = Expected.OneOf("auto", "link", "member"),
@@ -45,9 +48,14 @@ internal sealed class KnownKeys
         ["akka.cluster.seed-nodes"] = Expected.List,
     };
 
-    private readonly Settings reference = new();
+    private readonly Settings reference;
+    private readonly List<string> openSections;
 
-    private KnownKeys(IEnumerable<Setting> reference) => this.reference.Set(reference);
+    private KnownKeys(IEnumerable<Setting> reference)
+    {
+        this.reference = new Settings(reference);
+        openSections = [.. this.reference.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path)];
+    }
 
     /// <summary>Of dcron.*.</summary>
     public static KnownKeys OfDcron(IEnumerable<Setting> references) => new(references);
@@ -67,7 +75,7 @@ internal sealed class KnownKeys
         if (setting.IsEmptySection || Expects(setting.Path) is not { } expected) return null;
         var wantsList = expected == Expected.List;
         if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? ""))) return null;
-        return new Problem(setting.Path, $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is invalid: expected {expected.What}", expected.Example);
+        return setting.Invalid(expected.What, expected.Example);
     }
 
     /// <summary>The known key that looks most like this one, or several joined by "or"; null: none looks like it.</summary>
@@ -84,14 +92,11 @@ internal sealed class KnownKeys
 
     private static Expected OrAuto(Expected value) => value with { What = $"{value.What}, or auto", Accepts = text => text == "auto" || value.Accepts(text) };
 
-    private Problem Unknown(Setting setting)
-    {
-        var section = this.reference.All.Any(s => HoconPath.IsUnder(s.Path, setting.Path));
-        var message = section ? $"is a section, not a value ({setting.Origin})" : $"unknown setting ({setting.Origin})";
-        return new Problem(setting.Path, Nearest(setting.Path) is { } meant && !section ? $"{message}; did you mean {meant}?" : message);
-    }
+    private Problem Unknown(Setting setting) => reference.At(setting.Path).Any()
+        ? new Problem(setting.Path, $"is a section, not a value ({setting.Origin})")
+        : setting.Unknown(Nearest(setting.Path) is { } meant ? $"; did you mean {meant}?" : "");
 
-    private bool IsOpen(string path) => this.reference.All.Any(s => s.IsEmptySection && (s.Path == path || HoconPath.IsUnder(path, s.Path)));
+    private bool IsOpen(string path) => openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
 
     private static IEnumerable<Setting> AkkaReferences()
     {

@@ -55,8 +55,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
             return;
         }
 
-        var settings = new Settings();
-        settings.Set(files.Settings.Select(setting => IsNeededInFull(setting.Path) ? setting : Secrets.Hide(setting)));
+        var settings = new Settings(files.Settings.Select(setting => IsNeededInFull(setting.Path) ? setting : Secrets.Hide(setting)));
         settings.Set(NameKey, config.Name, path);
         settings.Set(FingerprintKey, FingerprintOf(files.Names, config.DataDir), path);
         var text = $"# Written by dcrond, to run its crontabs while its configuration is invalid. Do not edit.\n{settings.ToHocon()}";

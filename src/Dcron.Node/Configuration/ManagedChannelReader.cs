@@ -34,7 +34,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
             else settings.Set($"{section}.{field.Key}", value, Origin);
         }
 
-        var read = new AlertSettingsReader(settings, found) { DefaultSmtp = defaultSmtp }.Read();
+        var read = new AlertSettingsReader(new SettingsReader(settings, found)) { DefaultSmtp = defaultSmtp }.Read();
         // Without a valid type, every other field would be reported too.
         if (read.Policy.Channels.IsEmpty) found.RemoveAll(problem => problem.Field != $"{section}.type");
         problems.AddRange(found.Select(problem =>

@@ -7,22 +7,22 @@ namespace Dcron.Node.Configuration;
 
 internal static class ManagedEtcdReader
 {
-    private const string Remoting = "akka.remote.dot-netty.tcp";
     private const string Derived = "derived";
 
     /// <summary>Reads the section, and sets what follows from it for the plugin. Null: this node runs no etcd.</summary>
-    public static ManagedEtcdSettings? Read(Settings settings, List<Problem> problems, string dataDir)
+    public static ManagedEtcdSettings? Read(SettingsReader keys, string dataDir)
     {
-        if (Text(RunKey) is not ("on" or "true")) return null;
+        var settings = keys.Settings;
+        if (!keys.IsOn(RunKey)) return null;
         foreach (var key in (string[])["endpoints", "username", "tls.ca-file", "tls.certificate-file"])
         {
             if (settings.Find($"{EtcdStore.Section}.{key}") is { } own)
-                problems.Add(new Problem(own.Path, $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two"));
+                keys.Complain(own.Path, $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two");
         }
 
-        if (Text("akka.persistence.journal.sql.provider-name").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal))
-            problems.Add(new Problem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two"));
-        if (Text(ClientPortKey) == Text(PeerPortKey)) problems.Add(new Problem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380"));
+        if (keys.Text("akka.persistence.journal.sql.provider-name").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal))
+            keys.Complain(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
+        if (keys.Text(ClientPortKey) == keys.Text(PeerPortKey)) keys.Complain(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
 
         settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", Derived);
         settings.Set("akka.persistence.snapshot-store.plugin", "akka.persistence.snapshot-store.etcd", Derived);
@@ -30,14 +30,9 @@ internal static class ManagedEtcdReader
         Default($"{EtcdStore.Section}.key-prefix", "dcron/");
         Default($"{EtcdStore.Section}.quota", "4GiB");
 
-        var host = Text($"{Remoting}.public-hostname") is { Length: > 0 } told ? told : Text($"{Remoting}.hostname");
         return new ManagedEtcdSettings(
-            new StoreFolder(dataDir), Text(ProgramKey), host.Trim('[', ']'), Number(ClientPortKey), Number(PeerPortKey), Number($"{Section}.snapshots"));
-
-        string Text(string key) => settings.Find(key)?.Text ?? "";
-
-        // What is no number has been complained about by then.
-        int Number(string key) => int.TryParse(Text(key), out var number) ? number : 0;
+            new StoreFolder(dataDir), keys.Text(ProgramKey), NodeAddress.HostOf(settings),
+            keys.Number(ClientPortKey), keys.Number(PeerPortKey), keys.Number($"{Section}.snapshots"));
 
         void Default(string key, string value)
         {

@@ -189,7 +189,7 @@ internal sealed record NodeConfig
         var (warnings, overlays) = (new List<string>(), OverlaysOf(options, environment));
         var given = GivenSettings.Of(files, overlays, warnings);
         var config = Of(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
-        var telemetry = TelemetrySettings.Read(config.Given, environment, warnings);
+        var telemetry = TelemetrySettings.Read(new SettingsReader(config.Given).Under("dcron.telemetry"), environment, warnings);
         return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings], Files = new(files, [.. given[..^overlays.Count]]) };
     }
 
@@ -221,8 +221,7 @@ internal sealed record NodeConfig
     /// <exception cref="ConfigException">With everything that is wrong.</exception>
     public static NodeConfig Of(IEnumerable<Setting> given, bool isDraft, HostIdentity? host = null)
     {
-        var settings = new Settings();
-        settings.Set(ConfigLayers.Defaults.Concat(given));
+        var settings = new Settings(ConfigLayers.Defaults.Concat(given));
         var reader = new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value, host ?? HostIdentity.Current);
         return reader.Read(secured: isDraft || TrustSettings.IsOn(settings));
     }

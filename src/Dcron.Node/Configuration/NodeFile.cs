@@ -8,8 +8,11 @@ internal static class NodeFile
 {
     public static string In(string dataDir) => Path.Combine(dataDir, "node.conf");
 
-    /// <summary>False also where a person has written a file of that name.</summary>
-    public static bool IsIn(string dataDir) => File.Exists(In(dataDir)) && HoconFile.Load(In(dataDir)).Any(IsItsMark);
+    /// <summary>Null: there is none, or a person has written a file of that name.</summary>
+    public static List<Setting>? Read(string dataDir, IEnumerable<Setting>? earlier = null) =>
+        File.Exists(In(dataDir)) && ConfigLayers.Load([In(dataDir)], earlier) is var settings && settings.Exists(IsItsMark) ? settings : null;
+
+    public static bool IsIn(string dataDir) => Read(dataDir) is not null;
 
     public static bool IsItsMark(Setting setting) => setting.Path == TrustSettings.ClusterKey;
 

@@ -1,3 +1,4 @@
+using Dcron.Application.Alerts;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
@@ -13,11 +14,15 @@ internal static class Secrets
         if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal)) return setting;
         var key = HoconPath.Split(setting.Path)[^1];
         // Whoever takes a webhook knows its sender by what stands in any of them.
-        if (SecretNames.Includes(key) || key.Contains("webhook-", StringComparison.Ordinal)) return Replace(setting, _ => Mask);
-        if (AlertKeys.IsSecret(setting.Path) || setting.Path == TelemetrySettings.HeadersKey) return Replace(setting, _ => Mask);
+        if (SecretNames.Includes(key) || key.Contains("webhook-", StringComparison.Ordinal)) return HideAll(setting);
+        if (setting.Path == TelemetrySettings.HeadersKey) return HideAll(setting);
+        // The URL of a Slack channel or a heartbeat is a credential, and a pager's key is in the body.
+        if (HoconPath.IsUnder(setting.Path, AlertSettings.Section) && key is "url" or "headers" or "body") return HideAll(setting);
         if (key.EndsWith("connection-string", StringComparison.Ordinal)) return Replace(setting, Redaction.HideInConnectionString);
         return Replace(setting, Redaction.HideInAddress);
     }
+
+    public static Setting HideAll(Setting setting) => Replace(setting, _ => Mask);
 
     private static Setting Replace(Setting setting, Func<string, string> hide) => setting with
     {

@@ -28,19 +28,19 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
         text is "" || (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio) && ratio is >= 0 and <= 1));
 
     /// <summary>Null: nothing is exported. A wrong variable only warns: it may be there for the jobs, or for all programs of the machine.</summary>
-    public static TelemetrySettings? Read(Settings settings, IDictionary environment, List<string> warnings)
+    public static TelemetrySettings? Read(SettingsReader keys, IDictionary environment, List<string> warnings)
     {
         Dictionary<string, string?> variables = [];
         foreach (DictionaryEntry entry in environment)
             if (entry is { Key: string name, Value: string { Length: > 0 } value } && name.StartsWith("OTEL_", StringComparison.Ordinal))
                 variables[name] = value;
-        var reader = new Reader(settings, variables, warnings);
+        var reader = new Reader(keys, variables, warnings);
         if (reader.Word("OTEL_SDK_DISABLED") == "true") return null;
         var (traces, metrics, logs) = (reader.TargetOf("traces"), reader.TargetOf("metrics"), reader.TargetOf("logs"));
         return (traces ?? metrics ?? logs) is null ? null : new TelemetrySettings(traces, metrics, logs, traces is null ? 0 : reader.SampleRatio());
     }
 
-    private sealed class Reader(Settings settings, Dictionary<string, string?> variables, List<string> warnings)
+    private sealed class Reader(SettingsReader keys, Dictionary<string, string?> variables, List<string> warnings)
     {
         public string? Word(string name) => variables.GetValueOrDefault(name)?.Trim().ToLowerInvariant();
 
@@ -48,7 +48,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
         {
             var own = $"{Otlp}{signal.ToUpperInvariant()}_";
             var exporters = Word($"OTEL_{signal.ToUpperInvariant()}_EXPORTER")?.Split(',', StringSplitOptions.TrimEntries);
-            if (Setting(signal) is "off" or "false" || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint) return null;
+            if (!keys.IsOn(signal) || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint) return null;
             if (!IsGood("ENDPOINT", Endpoint) || !IsGood("PROTOCOL", Protocol) || !IsGood("HEADERS", Headers)) return null;
 
             var (url, isGrpc) = (new UriBuilder(endpoint), Option("PROTOCOL") == "grpc");
@@ -88,6 +88,6 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             return 1;
         }
 
-        private string? Setting(string key) => settings.Find($"dcron.telemetry.{key}")?.Text is { Length: > 0 } text ? text : null;
+        private string? Setting(string key) => keys.Text(key) is { Length: > 0 } text ? text : null;
     }
 }

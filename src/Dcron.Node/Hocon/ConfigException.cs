@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>The configuration cannot be used: everything that is wrong with it, each with the key, the value and what was expected.</summary>
+/// <summary>The configuration cannot be used: everything that is wrong with it, each with its key or position.</summary>
 internal sealed class ConfigException : Exception
 {
     public ConfigException(string field, string message) : this([new Problem(field, message)])

@@ -1,19 +1,22 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 
 namespace Dcron.Node.Hocon;
 
 /// <summary>What a key takes: how to say so, and whether a text is that.</summary>
 /// <param name="What">Completes "expected ...".</param>
-internal sealed partial record Expected(string What, string Example, Func<string, bool> Accepts)
+internal sealed record Expected(string What, string Example, Func<string, bool> Accepts)
 {
     public static readonly Expected Text = new("a string", "\"abc\"", _ => true);
     public static readonly Expected OnOff = new("on or off", "on", t => t is "on" or "off" or "true" or "false");
-    public static readonly Expected Duration = new("a duration with a unit (ms, s, m, h, d)", "30s", t => DurationPattern().IsMatch(t));
+    public static readonly Expected Duration = new("a duration with a unit (ms, s, m, h, d)", "30s", t => Quantity.Duration(t) is not null);
     public static readonly Expected ByteSize = new(
-        "a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number", "256KiB", t => ByteSizePattern().IsMatch(t));
+        "a size in bytes with a unit (B, KiB, MiB, GiB), as a whole number", "256KiB", t => Quantity.Bytes(t) is not null);
     public static readonly Expected WholeNumber = Between(int.MinValue, int.MaxValue) with { What = "a whole number", Example = "8" };
     public static readonly Expected Port = Between(0, 65535) with { What = "a port from 0 to 65535 (0 picks a free port)", Example = "8080" };
+
+    /// <summary>Errors about a file name it, so a key or certificate that was pasted in place of its path must not get that far.</summary>
+    public static readonly Expected FilePath = new(
+        "the path of a file or directory", "/etc/dcron/file", t => !t.Any(char.IsControl) && !t.Contains("-----BEGIN", StringComparison.Ordinal));
 
     /// <summary>A list; its elements are checked where they are used.</summary>
     public static readonly Expected List = new("a list", "[\"a\", \"b\"]", _ => true);
@@ -22,6 +25,9 @@ internal sealed partial record Expected(string What, string Example, Func<string
         $"a whole number from {least} to {most}", least.ToString(),
         t => int.TryParse(t, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var n) && n >= least && n <= most);
 
+    public static Expected Between(TimeSpan least, TimeSpan most) => new(
+        $"a duration from {DurationText.Format(least)} to {DurationText.Format(most)}", "1m", t => Quantity.Duration(t) is { } d && d >= least && d <= most);
+
     public static Expected OneOf(params string[] words) => new("one of " + string.Join(", ", words), words[0], words.Contains);
 
     /// <summary>As a reference.conf implies it by the default it gives.</summary>
@@ -29,18 +35,8 @@ internal sealed partial record Expected(string What, string Example, Func<string
         reference.List is not null ? List
         : reference.Text is not { } text ? Text
         : text is "on" or "off" or "true" or "false" ? OnOff
-        : text != "0" && DurationPattern().IsMatch(text) ? Duration
-        : ByteSizePattern().IsMatch(text) ? ByteSize
+        : text != "0" && Duration.Accepts(text) ? Duration
+        : ByteSize.Accepts(text) ? ByteSize
         : WholeNumber.Accepts(text) ? WholeNumber
         : Text;
-
-    // Zero needs no unit.
-    /// <summary>For patterns that every start meets: the engine without backtracking would be compiled first, some 300 methods.</summary>
-    internal const int MatchTimeout = 60_000;
-
-    [GeneratedRegex(@"^0$|^\d+(\.\d+)?\s*(ms|millis|milliseconds?|s|seconds?|m|minutes?|h|hours?|d|days?)$", RegexOptions.ExplicitCapture, MatchTimeout)]
-    private static partial Regex DurationPattern();
-
-    [GeneratedRegex(@"^\d+\s*(B|KiB|MiB|GiB|kB|MB|GB)$", RegexOptions.ExplicitCapture, MatchTimeout)]
-    private static partial Regex ByteSizePattern();
 }

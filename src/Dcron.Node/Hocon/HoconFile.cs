@@ -1,31 +1,38 @@
-using System.Collections.Immutable;
-using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Dcron.Core.Files;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Reads HOCON into settings. Akka's own parser reads it, so that every value means what it means to Akka.</summary>
-internal static class HoconFile
+/// <summary>Reads a HOCON file, with the files that it includes, into settings.</summary>
+internal sealed class HoconFile
 {
+    public const int MaxBytes = 4 << 20;
+
     private const int DeepestInclude = 20;
 
-    /// <summary>Where the configuration files lie that come with the program.</summary>
+    // Each file counts at least this much, which limits their number too.
+    private const int LeastBytes = 4096;
+
+    private readonly List<Assignment> assignments = [];
+    private int bytesLeft = MaxBytes;
+
+    /// <summary>The directory of the configuration files that come with the program.</summary>
     public static string ShippedFolder => Path.Combine(AppContext.BaseDirectory, "hocon");
 
-    /// <exception cref="ConfigException">The file is missing, or is no HOCON.</exception>
-    public static IReadOnlyList<Setting> Load(string file)
+    /// <param name="below">What its substitutions can refer to besides the file itself.</param>
+    /// <exception cref="ConfigException">The file is missing or invalid.</exception>
+    public static IReadOnlyList<Setting> Load(string file, Settings? below = null)
     {
         var path = Locate(file, Environment.CurrentDirectory)
             ?? throw new ConfigException($"--config {file}", $"file not found; tried {Path.GetFullPath(file)} and {Path.Combine(ShippedFolder, file)}");
-        return Flatten(Parse(Text(path), file, Path.GetDirectoryName(path)!, 0), file);
+        var reader = new HoconFile();
+        return reader.Resolve(reader.ReadText(path), file, Path.GetDirectoryName(path)!, below);
     }
 
-    /// <exception cref="ConfigException">The text is no HOCON.</exception>
+    /// <exception cref="ConfigException">The text is invalid.</exception>
     public static IReadOnlyList<Setting> Read(string text, string origin) =>
-        Flatten(Parse(text, origin, Environment.CurrentDirectory, 0), origin);
+        new HoconFile().Resolve(FileText.WithLineFeeds(text), origin, Environment.CurrentDirectory, below: null);
 
-    // No shell has expanded the '~' of a file, and a folder of that name would be made.
+    // No shell has expanded the '~' in a file, so a directory of that name would be created.
     public static string FullPath(string path)
     {
         var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
@@ -34,45 +41,52 @@ internal static class HoconFile
 
     public static IReadOnlyList<Setting> ReadResource(System.Reflection.Assembly assembly, string name)
     {
-        using var stream = assembly.GetManifestResourceStream(name) ?? throw new InvalidOperationException($"{assembly.GetName().Name} has no resource {name}.");
+        using var stream = assembly.GetManifestResourceStream(name)
+            ?? throw new InvalidOperationException($"{assembly.GetName().Name} has no resource {name}.");
         using var reader = new StreamReader(stream);
         return Read(reader.ReadToEnd(), name);
     }
 
-    private static HoconRoot Parse(string text, string origin, string folder, int depth)
+    private static string? Locate(string file, string folder) => file.Contains('\0')
+        ? null
+        : new[] { Path.GetFullPath(file, folder), Path.GetFullPath(file, ShippedFolder) }.FirstOrDefault(File.Exists);
+
+    private IReadOnlyList<Setting> Resolve(string text, string origin, string folder, Settings? below)
     {
-        if (depth > DeepestInclude) throw new ConfigException(origin, $"includes are nested {DeepestInclude} files deep: check whether a file includes itself");
-        var accepted = HoconLint.Check(text, origin);
-        try
+        Parse(text, origin, folder, section: "", depth: 0);
+        return new HoconResolver(assignments, below ?? new Settings()).Resolve();
+    }
+
+    private void Parse(string text, string origin, string folder, string section, int depth)
+    {
+        new HoconParser(new HoconScanner(text, origin), section, assignments, Include).Parse();
+
+        void Include(string file, string into, string position)
         {
-            return Parser.Parse(accepted, include => Include(include, origin, folder, depth + 1));
+            if (depth == DeepestInclude)
+                throw new ConfigException(position, $"includes are nested {DeepestInclude} files deep: check whether a file includes itself");
+            var path = Locate(file, folder) ?? throw new ConfigException(position, $"the included file was not found in {folder} or {ShippedFolder}");
+            Parse(ReadText(path), file, Path.GetDirectoryName(path)!, into, depth + 1);
         }
-        catch (Exception e) when (e is not ConfigException)
-        {
-            throw new ConfigException(origin, "is not valid HOCON: " + e.Message.ReplaceLineEndings(" "));
-        }
     }
 
-    private static HoconRoot Include(string include, string origin, string folder, int depth)
-    {
-        var path = Locate(include, folder)
-            ?? throw new ConfigException(origin, $"includes \"{include}\", which was not found in {folder} or {ShippedFolder}");
-        return Parse(Text(path), include, Path.GetDirectoryName(path)!, depth);
-    }
-
-    private static string? Locate(string file, string folder)
-    {
-        var beside = Path.GetFullPath(file, folder);
-        if (File.Exists(beside)) return beside;
-        var shipped = Path.GetFullPath(file, ShippedFolder);
-        return File.Exists(shipped) ? shipped : null;
-    }
-
-    private static string Text(string path)
+    private string ReadText(string path)
     {
         try
         {
-            return FileText.Decode(File.ReadAllBytes(path));
+            // A pipe or a device has no length to check first.
+            using var file = File.OpenRead(path);
+            using var bytes = new MemoryStream();
+            var chunk = new byte[LeastBytes];
+            while (bytesLeft >= 0 && file.Read(chunk) is > 0 and var read)
+            {
+                bytes.Write(chunk, 0, read);
+                bytesLeft -= read;
+            }
+
+            bytesLeft -= Math.Max(0, LeastBytes - (int)bytes.Length);
+            if (bytesLeft < 0) throw new ConfigException(path, $"a file and its includes may have at most {MaxBytes >> 20} MiB");
+            return FileText.Decode(bytes.ToArray());
         }
         catch (UnreadableTextException e)
         {
@@ -82,40 +96,5 @@ internal static class HoconFile
         {
             throw new ConfigException(path, "cannot be read: " + e.Message);
         }
-    }
-
-    private static List<Setting> Flatten(HoconRoot root, string origin)
-    {
-        var settings = new List<Setting>();
-        if (root.Value.IsObject()) Walk(root.Value, "");
-        else if (!root.Value.IsEmpty) throw new ConfigException(origin, "is not valid HOCON: expected lines such as dcron.http.port = 8080");
-        return settings;
-
-        void Walk(HoconValue value, string path)
-        {
-            if (!value.IsObject())
-            {
-                settings.Add(Leaf(value, path, origin));
-                return;
-            }
-
-            var items = value.GetObject().Items;
-            if (items.Count == 0 && path.Length > 0) settings.Add(new Setting(path, null, null, origin) { IsEmptySection = true });
-            foreach (var (key, child) in items) Walk(child, HoconPath.Append(path, key));
-        }
-    }
-
-    private static Setting Leaf(HoconValue value, string path, string origin)
-    {
-        // Akka calls an empty list no list.
-        if (value.Values.Any(v => v is HoconArray) || value.IsArray())
-        {
-            var elements = value.Values.Any(v => v is HoconArray { Count: 0 }) ? [] : value.GetArray();
-            if (elements.Any(e => e.IsObject())) throw new ConfigException(path, $"is a list of sections ({origin}); expected a list of strings");
-            return new Setting(path, null, [.. elements.Select(e => e.GetString())], origin);
-        }
-
-        if (value.IsEmpty) throw new ConfigException(path, $"has no value ({origin}). Use \"\" for an empty string");
-        return new Setting(path, value.GetString(), null, origin);
     }
 }

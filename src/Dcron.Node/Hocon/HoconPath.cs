@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Dcron.Node.Hocon;
@@ -5,6 +6,19 @@ namespace Dcron.Node.Hocon;
 /// <summary>Paths of settings, such as <c>akka.actor.serializers."a.b"</c>: segments parted by dots, in quotes where they hold anything else than letters, digits, <c>_</c> and <c>-</c>.</summary>
 internal static class HoconPath
 {
+    public const string TooLong = "a key may have at most 32 parts and 1024 characters";
+
+    public static bool IsTooLong(string path) => path.Length > 1024 || (path.AsSpan().Count('.') >= 32 && Split(path).Count > 32);
+
+    public static string Join(string section, string path) => section.Length == 0 ? path : $"{section}.{path}";
+
+    /// <summary>For an unknown key, which may be a misplaced credential: the path up to its first unusual character.</summary>
+    public static string Shorten(string path)
+    {
+        var plain = string.Concat(path.TakeWhile(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or '"'));
+        return plain == path ? path : plain + "...";
+    }
+
     public static string Append(string path, string segment) => path.Length == 0 ? Quote(segment) : path + "." + Quote(segment);
 
     public static string Quote(string segment) =>
@@ -35,7 +49,7 @@ internal static class HoconPath
         var quoted = false;
         for (var i = 0; i < path.Length; i++)
         {
-            if (path[i] == '\\' && quoted && i + 1 < path.Length) segment.Append(path[++i]);
+            if (path[i] == '\\' && quoted && i + 1 < path.Length) segment.Append(Unescape(path, ref i));
             else if (path[i] == '"') quoted = !quoted;
             else if (path[i] == '.' && !quoted)
             {
@@ -47,6 +61,15 @@ internal static class HoconPath
 
         segments.Add(segment.ToString());
         return segments;
+    }
+
+    private static char Unescape(string path, ref int at)
+    {
+        var code = path.AsSpan(++at + 1);
+        if (path[at] != 'u' || code.Length < 4 || !ushort.TryParse(code[..4], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var c))
+            return path[at] switch { 'n' => '\n', 'r' => '\r', 't' => '\t', var same => same };
+        at += 4;
+        return (char)c;
     }
 
     public static bool IsUnder(string path, string section) =>

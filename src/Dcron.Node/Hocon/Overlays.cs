@@ -18,10 +18,10 @@ internal static class Overlays
 
     /// <exception cref="ConfigException">An argument is not of the form <c>path=value</c>.</exception>
     public static IEnumerable<Setting> FromOptions(IEnumerable<string> arguments, Func<string, Expected?> expects) =>
-        arguments.Select(argument =>
+        arguments.Select((argument, index) =>
         {
             var equals = EqualsOf(argument);
-            if (equals <= 0) throw new ConfigException([new Problem($"--set {argument}", "expected path=value", "--set dcron.http.port=8081")]);
+            if (equals <= 0) throw new ConfigException([new Problem($"--set number {index + 1}", "expected path=value", "dcron.http.port=8081")]);
             return Value(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
         }).ToList();
 
@@ -46,11 +46,18 @@ internal static class Overlays
 
     private static Setting Value(string path, string text, string origin, Func<string, Expected?> expects)
     {
+        if (HoconPath.IsTooLong(path)) throw new ConfigException(origin, HoconPath.TooLong);
+        var shown = HoconPath.Shorten(path);
         if (text.StartsWith('{') && expects(path) != Expected.Text)
-            throw new ConfigException([new Problem(path,
-                $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file", $"--set {path}.KEY=VALUE")]);
+            throw new ConfigException([new Problem(shown,
+                $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file", $"--set {shown}.KEY=VALUE")]);
         if (IsQuoted(text) || (text.StartsWith('[') && text.Contains('"', StringComparison.Ordinal)))
-            return HoconFile.Read($"v = {text}", $"{origin} {path}").Single() with { Path = path, Origin = origin };
+        {
+            return HoconFile.Read($"value = {text}", $"{origin} {shown}") is [var value]
+                ? value with { Path = path, Origin = origin }
+                : throw new ConfigException(shown, $"is invalid ({origin}): expected a single string or list");
+        }
+
         if (text.StartsWith('[') && text.EndsWith(']'))
             return new Setting(path, null, Elements(text[1..^1]), origin);
         if (expects(path) != Expected.List)

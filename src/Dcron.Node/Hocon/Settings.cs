@@ -6,11 +6,15 @@ namespace Dcron.Node.Hocon;
 /// <summary>One value of the configuration and where it was written.</summary>
 /// <param name="Text">The value; null for a list, for an empty section and for the word <c>null</c>.</param>
 /// <param name="List">The elements where the value is a list.</param>
-/// <param name="Origin">The file, the environment variable or the option it came from, as a person would name it.</param>
+/// <param name="Origin">The file with line and column, the environment variable or the option that it came from.</param>
 internal sealed record Setting(string Path, string? Text, ImmutableArray<string>? List, string Origin)
 {
     /// <summary><c>tags { }</c>: says that the section exists, and changes nothing in one that has values.</summary>
     public bool IsEmptySection { get; init; }
+
+    public Problem Invalid(string expected, string? example = null) => new(Path, $"is invalid ({Origin}): expected {expected}", example);
+
+    public Problem Unknown(string hint) => new(HoconPath.Shorten(Path), $"unknown setting ({Origin}){hint}");
 
     public string Show() => List is { } list ? "[" + string.Join(", ", list) + "]" : Text ?? "null";
 
@@ -22,13 +26,19 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
 /// <summary>All values by path. A later value replaces an earlier one; a section and a plain value of the same name replace each other.</summary>
 internal sealed class Settings
 {
-    private readonly SortedDictionary<string, Setting> byPath = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> paths = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Setting> byPath = new(StringComparer.Ordinal);
 
-    public IEnumerable<Setting> All => byPath.Values;
+    public Settings(params IEnumerable<Setting> settings) => Set(settings);
+
+    public IEnumerable<Setting> All => paths.Select(path => byPath[path]);
 
     public Setting? Find(string path) => byPath.GetValueOrDefault(path);
 
-    public IEnumerable<Setting> Under(string section) => byPath.Values.Where(s => HoconPath.IsUnder(s.Path, section) && !s.IsEmptySection);
+    public IEnumerable<Setting> Under(string section) => PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
+
+    /// <summary>The value at this path, or all that is in the section of that name.</summary>
+    public IEnumerable<Setting> At(string path) => Find(path) is { } value ? [value] : PathsUnder(path).Select(inner => byPath[inner]);
 
     public void Set(string path, string text, string origin) => Set(new Setting(path, text, null, origin));
 
@@ -39,10 +49,12 @@ internal sealed class Settings
 
     public void Set(Setting setting)
     {
-        if (setting.IsEmptySection && byPath.Keys.Any(p => HoconPath.IsUnder(p, setting.Path))) return;
+        var replaced = PathsUnder(setting.Path).ToList();
+        if (setting.IsEmptySection && replaced.Count > 0) return;
 
-        foreach (var path in byPath.Keys.Where(p => HoconPath.IsUnder(p, setting.Path) || HoconPath.IsUnder(setting.Path, p)).ToList())
-            byPath.Remove(path);
+        for (var dot = setting.Path.IndexOf('.'); dot >= 0; dot = setting.Path.IndexOf('.', dot + 1)) replaced.Add(setting.Path[..dot]);
+        foreach (var path in replaced.Where(byPath.Remove)) paths.Remove(path);
+        paths.Add(setting.Path);
         byPath[setting.Path] = setting;
     }
 
@@ -67,4 +79,8 @@ internal sealed class Settings
 
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
     }
+
+    // '/' follows '.' in the order of characters.
+    private IEnumerable<string> PathsUnder(string section) =>
+        paths.GetViewBetween($"{section}.", $"{section}/").Where(path => HoconPath.IsUnder(path, section));
 }

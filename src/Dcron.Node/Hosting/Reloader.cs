@@ -115,13 +115,13 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
-            Publish($"The reload failed. Restart the node to apply its configuration. Cause: {e.Message}");
+            Publish($"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.HideInText(e.Message)}");
         }
 
         Interlocked.Exchange(ref nextReload, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
     }
 
-    private static string CausesOf(ConfigException error) => Redaction.HideInText(string.Join("; ", error.Problems));
+    private static string CausesOf(ConfigException error) => string.Join("; ", error.Problems);
 
     // 'systemctl reload' prints nothing, so doctor must name these too.
     private static string? RestartNotice(List<string> pending) =>
@@ -134,7 +134,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             lock (gate)
             {
-                problem = NodeProblems.Shorten(Redaction.HideInText(failure));
+                problem = NodeProblems.Shorten(failure);
                 ofHost?.Set(ofHost.Value with { ReloadProblem = problem });
             }
         }

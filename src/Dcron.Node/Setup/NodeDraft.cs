@@ -37,8 +37,7 @@ internal sealed class NodeDraft
     public NodeDraft(SetupCall call)
     {
         this.call = call;
-        var ofFiles = new Settings();
-        ofFiles.Set(call.Files.SelectMany(HoconFile.Load));
+        var ofFiles = new Settings(ConfigLayers.Load(call.Files));
         overlays = NodeConfig.OverlaysOf(call.Options, call.Environment);
         Take(ConfigLayers.BeyondDefaults(ofFiles).Where(setting => setting.Path != InsecureKey)
             .Concat(ofFiles.All.Where(setting => ChosenForNewNodes.Contains(setting.Path))));

@@ -30,7 +30,7 @@ internal static class NodeFileRestore
         if (own.Cluster.WithKey(NodeKeys.Of(own.Certificate)) is not { RevokedAt: null } node || !node.Roles.Contains(NodeRoles.Scheduler))
             throw new StartException(NodeExitCode.Configuration, $"{trust} does not belong to a current scheduler node. Use the backup of another node.");
         var previous = NodeAddress.Parse(node.Remoting)!;
-        if (hasFile) draft.Take(WithoutAddress([.. HoconFile.Load(NodeFile.In(draft.DataDir))]));
+        if (hasFile) draft.Take(WithoutAddress(ConfigLayers.Load([NodeFile.In(draft.DataDir)])));
         else draft.Take(DerivedFrom(node).Where(setting => !draft.Has(setting.Path)).ToList());
 
         var bindsElsewhere = draft.Has(NodeAddress.BoundKey);

@@ -15,7 +15,7 @@ public sealed class AccessSettingsSpec
         var (settings, warnings) = (new Settings(), new List<string>());
         settings.Set("dcron.auth.mode", mode, "the test");
 
-        Assert.Equal((asks, warned), (AccessSettingsReader.Read(settings, secured, [], warnings).Required, warnings.Count));
+        Assert.Equal((asks, warned), (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count));
     }
 
     [Fact]
@@ -25,6 +25,6 @@ public sealed class AccessSettingsSpec
 
         var problems = loading.Set("dcron.auth.mode=off", "dcron.http.proxies=[\"::1\", \"10.0.0.0/8\", \"nginx\"]").Problems();
 
-        Assert.Collection(problems, mode => Assert.Contains("anonymous", mode), proxy => Assert.Contains("'nginx' is invalid", proxy));
+        Assert.Collection(problems, mode => Assert.Contains("anonymous", mode), proxy => Assert.Contains("see entry 3", proxy));
     }
 }

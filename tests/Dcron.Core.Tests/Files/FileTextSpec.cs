@@ -27,7 +27,7 @@ public sealed class FileTextSpec
     public void Refuses_a_legacy_code_page_with_its_line_and_the_remedy()
     {
         var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode(Encoding.Latin1.GetBytes("a = 1\n" + Text)));
-        Assert.Equal("is not valid UTF-8; in windows-1252, line 2 reads '# Daten für den Knoten'. "
+        Assert.Equal("is not valid UTF-8; in windows-1252, line 2, column 10 reads 'ü'. "
             + "If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8", wrong.Message);
     }
 
@@ -35,7 +35,7 @@ public sealed class FileTextSpec
     public void Names_the_line_of_a_single_broken_character()
     {
         var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode([.. "ok\nGröße "u8, 0xFF, .. " x\n"u8]));
-        Assert.StartsWith("is not valid UTF-8: line 2 contains an invalid character, 'Größe \uFFFD x'", wrong.Message, StringComparison.Ordinal);
+        Assert.StartsWith("is not valid UTF-8: line 2, column 7 has an invalid character", wrong.Message, StringComparison.Ordinal);
     }
 
     [Theory]

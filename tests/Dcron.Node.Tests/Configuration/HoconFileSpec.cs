@@ -29,8 +29,7 @@ public sealed class HoconFileSpec : IDisposable
     {
         var problem = Assert.Single(loading.WithFile("main.conf", "include \"gone.conf\"").Problems());
 
-        Assert.Contains("main.conf", problem, StringComparison.Ordinal);
-        Assert.Contains("includes \"gone.conf\"", problem, StringComparison.Ordinal);
+        Assert.Contains("main.conf, line 1, column 1: the included file was not found", problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -38,7 +37,7 @@ public sealed class HoconFileSpec : IDisposable
     {
         var file = Path.Combine(loading.Set("dcron.cluster.alone=on").WithFile("main.conf", "").Folder, "main.conf");
         File.WriteAllBytes(file, System.Text.Encoding.Latin1.GetBytes("dcron.data-dir = \"/tmp/grün\"\n"));
-        Assert.Contains("in windows-1252, line 1 reads 'dcron.data-dir = \"/tmp/grün\"'", Assert.Single(loading.Problems()), StringComparison.Ordinal);
+        Assert.Contains("windows-1252", Assert.Single(loading.Problems()), StringComparison.Ordinal);
 
         File.WriteAllText(file, "dcron.data-dir = \"/tmp/grün\"\r\n", System.Text.Encoding.Unicode);
         Assert.Equal("/tmp/grün", loading.Load().DataDir);
@@ -53,16 +52,90 @@ public sealed class HoconFileSpec : IDisposable
         Assert.Contains("includes itself", Assert.Single(loading.WithFile("main.conf", "include \"main.conf\"").Problems()), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("akka.cluster.roles += api", "line 1: '+=' is not supported")]
-    [InlineData("\n\ndcron.node.name = ${?HOSTNAME}", "line 3: '${?...}' is not supported")]
-    [InlineData("dcron { http {\n port = 1 }", "line 1: '{' is never closed")]
-    [InlineData("dcron { } }\nakka.x = 1", "line 1: unmatched '}'")]
-    [InlineData("a = [1, 2 }", "line 1: '}' does not match the '[' on line 1")]
-    [InlineData("a = \"no end\nb = 1", "line 1: unterminated quoted string")]
-    [InlineData("a = \"\"\"no end\n", "line 1: unterminated \"\"\" string")]
-    [InlineData("include single.conf", "line 1: include needs a file name in quotes")]
-    public void Refuses_what_akka_would_misread_without_a_word(string text, string problem) =>
-        Assert.Contains(problem, Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
+    [InlineData("\n\ndcron.node.name = ${?HOSTNAME}", "line 3, column 19: dcron.node.name: '${?...}' can only name the key itself")]
+    [InlineData("dcron { http {\n port = 1 }", "line 1, column 7: dcron: '{' is never closed")]
+    [InlineData("dcron { } }\nakka.x = 1", "line 1, column 11: unmatched '}'")]
+    [InlineData("a = [1, 2 }", "line 1, column 11: a: '}' does not match the '[' on line 1")]
+    [InlineData("a = \"no end\nb = 1", "line 1, column 5: a: unterminated quoted string")]
+    [InlineData("a = \"\"\"no end\n", "line 1, column 5: a: unterminated \"\"\" string")]
+    [InlineData("a = \"C:\\data\"", "line 1, column 8: a: invalid escape sequence")]
+    [InlineData("include single.conf", "line 1, column 1: include needs a file name in quotes")]
+    [InlineData("a = [payroll*]", "line 1, column 13: a: the value has a character that needs double quotes")]
+    [InlineData("a = [*]", "line 1, column 6: a: the value has a character that needs double quotes")]
+    [InlineData("a = akka.tcp://x@y:1", "line 1, column 13: a: the value has a character that needs double quotes")]
+    [InlineData("a = ", "line 1, column 1: a: has no value")]
+    [InlineData("a =\nb = 1", "line 1, column 1: a: has no value")]
+    [InlineData("a = ${nowhere}", "line 1, column 1: a: a substitution names a setting that has no value")]
+    [InlineData("a = ${a} [1]", "line 1, column 1: a: a substitution names a setting that has no value")]
+    [InlineData("a = ${b}\nb = ${a}", "line 1, column 1: a: its substitutions form a cycle")]
+    [InlineData("a = [{ b = 1 }]", "line 1, column 6: a: is a list of sections")]
+    public void Refuses_a_mistake_with_its_position_and_key(string text, string problem) =>
+        Assert.Contains($"x.conf, {problem}", Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("a = [1], a = ${a} [2]", "[1, 2]")]
+    [InlineData("a = [1], a = [0] ${a}, a += 2", "[0, 1, 2]")]
+    [InlineData("a += 1", "[1]")]
+    [InlineData("a = ${?a} [1]", "[1]")]
+    [InlineData("a = /bin, a = ${a}\":/opt\"", "/bin:/opt")]
+    [InlineData("a = ${b}, b = [1], b += 2", "[1, 2]")]
+    [InlineData("b { c = [1] }, b { c = ${b.c} [2] }, a = ${b.c}", "[1, 2]")]
+    public void A_self_reference_sees_the_earlier_value(string text, string value) =>
+        Assert.Equal(value, HoconFile.Read(text, "x.conf").Single(setting => setting.Path == "a").Show());
+
+    [Fact]
+    public void A_list_is_extended_across_the_defaults_includes_and_files()
+    {
+        const string key = "dcron.executor.inherit-environment";
+        loading.Write("part.conf", $"{key} += A").Config("single.conf").WithFile("one.conf", "include \"part.conf\"")
+            .WithFile("two.conf", $"{key} = ${{{key}}} [HOME]");
+
+        Assert.Equal(["*", "A", "HOME"], loading.Load().Hocon.GetStringList(key));
+    }
+
+    public static TheoryData<string, string, int, string> Excesses => new()
+    {
+        { "", "a {", 100_000, "a key may have at most" },
+        { "", "a.", 100_000, "a key may have at most" },
+        { "a = ", "[", 100_000, "a list of lists" },
+        { "a = xx\n", "a = ${a}${a}\n", 100, "too many or too large" },
+        { "a = [x]\n", "a = ${a} ${a}\n", 100, "too many or too large" },
+        { "a.x = 1\n", "a { b = ${a}, c = ${a} }\n", 100, "too many or too large" },
+        { "", "a += 1\n", 19_000, "too many or too large" },
+        { "", "a = 1\n", 20_001, "at most 20000 settings" },
+        { "", "include \"empty.conf\"\n", 2000, "at most 4 MiB" },
+        { "", "# remark\n", 500_000, "at most 4 MiB" },
+    };
+
+    [Theory, MemberData(nameof(Excesses))]
+    public void Refuses_a_file_that_would_exhaust_time_memory_or_stack(string start, string repeated, int times, string problem)
+    {
+        loading.Write("empty.conf", "").WithFile("main.conf", start + string.Concat(Enumerable.Repeat(repeated, times)));
+
+        Assert.Contains(problem, Assert.Single(loading.Problems()), StringComparison.Ordinal);
+    }
+
+    // Releases up to 0.3.0 used Akka's parser.
+    [Theory]
+    [InlineData("a = x  y \t z # remark\nb : \"q\" r\"s\" // remark\nc = -1.5e3, d = true")]
+    [InlineData("{ a { b = 1 }\n a.c = 2\n a = { d = 3 } }")]
+    [InlineData("a = [\n 1\n \"x y\", z w,\n]\nb = [1] [2]\nc = []")]
+    [InlineData("a = \"\\u00e4\\t\\\\\\\"\"\nb = \"\"\"two\nlines \"q\" \\n\"\"\"\nc = \"\"")]
+    [InlineData("base { x = 1, y = 2 }\na = ${base}\nb = ${base.x}\" s\"\nc = ${d}\nd = late")]
+    [InlineData("a = 1\na { b = 2 }\nc { d = 1 }\nc = 2\ne = /opt/a-b_c+d/ä.txt\nf\n{\n g = 10 s\n}")]
+    [InlineData("\"a b\" { \"team=x\" = 1 }\nc = \" padded \"\nd = 50%\ne = it's;(x)")]
+    public void Reads_as_Akka_does(string text)
+    {
+        var expected = Akka.Configuration.ConfigurationFactory.ParseString(text);
+        var actual = Akka.Configuration.ConfigurationFactory.ParseString(new Settings(HoconFile.Read(text, "x.conf")).ToHocon());
+
+        Assert.Equal(Flatten(expected.Root, ""), Flatten(actual.Root, ""));
+
+        static IEnumerable<string> Flatten(Akka.Configuration.Hocon.HoconValue value, string path) =>
+            value.IsObject() ? value.GetObject().Items.OrderBy(item => item.Key).SelectMany(item => Flatten(item.Value, $"{path}/{item.Key}"))
+            : value.IsArray() ? [$"{path}=[{string.Join('|', value.GetStringList())}]"]
+            : [$"{path}={value.GetString()}"];
+    }
 
     [Theory]
     [InlineData("# += and ${?X} and { in a comment\na = 1")]
@@ -74,15 +147,8 @@ public sealed class HoconFileSpec : IDisposable
     public void Leaves_the_same_signs_alone_where_they_mean_nothing(string text) => Assert.NotEmpty(HoconFile.Read(text, "x.conf"));
 
     [Theory]
-    [InlineData("a = ", "has no value")]
-    [InlineData("a = ${nowhere}", "is not valid HOCON: ")]
-    [InlineData("a = akka.tcp://x@y:1", "is not valid HOCON: ")]
-    [InlineData("a = [{ b = 1 }]", "is a list of sections")]
-    public void Refuses_what_has_no_meaning(string text, string problem) =>
-        Assert.Contains(problem, Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
-
-    [Theory]
     [InlineData("a { b { c = 1 }, d = 2 }", "a.b.c=1 a.d=2")]
+    [InlineData("b { x = 1, y = 2 }, a = ${b} { y = 3 },", "a.x=1 a.y=3 b.x=1 b.y=2")]
     [InlineData("a { b = 1 } , c { d = 2 },", "a.b=1 c.d=2")]
     [InlineData("a = { b = 1 }, c = 2", "a.b=1 c=2")]
     [InlineData("a = 1, b = ${a}, c = \"{ }, x\"", "a=1 b=1 c={ }, x")]

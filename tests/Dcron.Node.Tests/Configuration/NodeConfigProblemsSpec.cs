@@ -20,32 +20,31 @@ public sealed class NodeConfigProblemsSpec : IDisposable
         Assert.Contains(problem, loading.Set(option).Problems());
 
     [Theory]
-    [InlineData("dcron.http.port=abc", "'abc'", "a port from 0 to 65535")]
-    [InlineData("dcron.http.port=65536", "'65536'", "a port from 0 to 65535")]
-    [InlineData("dcron.http.host=example.org", "'example.org'", "an IP address")]
-    [InlineData("dcron.node.drain-timeout=5", "'5'", "a duration with a unit")]
-    [InlineData("dcron.node.drain-timeout=-5s", "'-5s'", "a duration with a unit")]
-    [InlineData("dcron.security.allow-insecure=maybe", "'maybe'", "on or off")]
-    [InlineData("dcron.log.format=xml", "'xml'", "one of auto, text, json")]
-    [InlineData("dcron.log.level=[info]", "'[info]'", "one of debug, info, warning, error")]
-    [InlineData("dcron.scheduler.partitions=0", "'0'", "a whole number from 1 to 1024")]
-    [InlineData("dcron.executor.output-limit=much", "'much'", "a size in bytes with a unit")]
-    [InlineData("dcron.executor.output-limit=3MiB", "'3MiB'", "at most 2MiB")]
-    [InlineData("dcron.executor.warrant=500ms", "'500ms'", "at least 1s")]
-    [InlineData("dcron.node.name=a/b", "'a/b'", "letters, digits")]
-    [InlineData("dcron.node.tags.dc=", "''", "1 to 128 characters")]
-    [InlineData("akka.remote.dot-netty.tcp.port=x", "'x'", "a port from 0 to 65535")]
-    [InlineData("akka.cluster.roles=[worker]", "'[worker]'", "scheduler, executor or api instead of 'worker'")]
-    [InlineData("akka.cluster.roles=[]", "'[]'", "at least one of scheduler, executor, api")]
-    [InlineData("akka.cluster.seed-nodes=10.0.0.1:4053", "'[10.0.0.1:4053]'", "akka.tcp://dcron@HOST:PORT instead of '10.0.0.1:4053'")]
-    [InlineData("akka.persistence.journal.sql.provider-name=Oracle", "'Oracle'", "SQLite.MS or PostgreSQL")]
-    [InlineData("dcron.first-start.crontab=/does/not/exist", "'/does/not/exist'", "an existing crontab file")]
-    public void Refuses_a_wrong_value_with_key_value_and_what_was_expected(string option, string value, string expected)
+    [InlineData("dcron.http.port=abc", "a port from 0 to 65535")]
+    [InlineData("dcron.http.port=65536", "a port from 0 to 65535")]
+    [InlineData("dcron.http.host=example.org", "an IP address")]
+    [InlineData("dcron.node.drain-timeout=5", "a duration with a unit")]
+    [InlineData("dcron.node.drain-timeout=-5s", "a duration with a unit")]
+    [InlineData("dcron.security.allow-insecure=maybe", "on or off")]
+    [InlineData("dcron.log.format=xml", "one of auto, text, json")]
+    [InlineData("dcron.log.level=[info]", "one of debug, info, warning, error")]
+    [InlineData("dcron.scheduler.partitions=0", "a whole number from 1 to 1024")]
+    [InlineData("dcron.executor.output-limit=much", "a size in bytes with a unit")]
+    [InlineData("dcron.executor.output-limit=3MiB", "at most 2MiB")]
+    [InlineData("dcron.executor.warrant=500ms", "at least 1s")]
+    [InlineData("dcron.node.name=a/b", "letters, digits")]
+    [InlineData("dcron.node.tags.dc=", "1 to 128 characters")]
+    [InlineData("akka.remote.dot-netty.tcp.port=x", "a port from 0 to 65535")]
+    [InlineData("akka.cluster.roles=[worker]", "scheduler, executor or api")]
+    [InlineData("akka.cluster.roles=[]", "at least one of scheduler, executor, api")]
+    [InlineData("akka.cluster.seed-nodes=10.0.0.1:4053", "akka.tcp://dcron@HOST:PORT")]
+    [InlineData("akka.persistence.journal.sql.provider-name=Oracle", "SQLite.MS, or PostgreSQL")]
+    [InlineData("dcron.first-start.crontab=/does/not/exist", "an existing crontab file")]
+    public void Refuses_a_wrong_value_with_its_key_and_what_was_expected(string option, string expected)
     {
         var problem = Assert.Single(loading.Set(option).Problems());
 
         Assert.StartsWith(option[..option.IndexOf('=', StringComparison.Ordinal)], problem, StringComparison.Ordinal);
-        Assert.Contains(value, problem, StringComparison.Ordinal);
         Assert.Contains(expected, problem, StringComparison.Ordinal);
     }
 
@@ -59,9 +58,9 @@ public sealed class NodeConfigProblemsSpec : IDisposable
 
         Assert.Equal(4, problems.Length);
         Assert.Contains(problems, p => p.Contains("own.conf", StringComparison.Ordinal) && p.Contains("dcron.http.prt", StringComparison.Ordinal));
-        Assert.Contains(problems, p => p.Contains("own.conf", StringComparison.Ordinal) && p.Contains("'a b'", StringComparison.Ordinal));
+        Assert.Contains(problems, p => p.Contains("own.conf, line 3, column 1", StringComparison.Ordinal) && p.Contains("node.name", StringComparison.Ordinal));
         Assert.Contains(problems, p => p.Contains("environment variable DCRON__LOG__FORMAT", StringComparison.Ordinal));
-        Assert.Contains(problems, p => p.StartsWith("dcron.http.host: '0.0.0.0' is not allowed", StringComparison.Ordinal));
+        Assert.Contains(problems, p => p.StartsWith("dcron.http.host: is not allowed", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -129,5 +128,5 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("dcron.http.port")]
     [InlineData("=1")]
     public void Wants_path_and_value_of_an_option(string option) =>
-        Assert.StartsWith($"--set {option}: expected path=value", Assert.Single(loading.Set(option).Problems()), StringComparison.Ordinal);
+        Assert.StartsWith("--set number 1: expected path=value", Assert.Single(loading.Set(option).Problems()), StringComparison.Ordinal);
 }

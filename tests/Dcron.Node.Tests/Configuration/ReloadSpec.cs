@@ -91,8 +91,10 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("dcron.limits.cluster = many\ndcron.http.prot = 1", "dcron.limits.cluster: 'many'", "did you mean dcron.http.port?")]
+    [InlineData("dcron.limits.cluster = many\ndcron.http.prot = 1", "dcron.limits.cluster: is invalid", "did you mean dcron.http.port?")]
     [InlineData("dcron.limits {", "node.conf", "{")]
+    [InlineData("dcron.alerts.smtp.password = \"a", "node.conf, line 3", "password: unterminated quoted string")]
+    [InlineData("dcron.executor.inherit-environment = [LC_*]", "node.conf, line 3, column 42", "needs double quotes")]
     public void Rejects_an_invalid_file_with_its_causes_and_changes_nothing(string text, string cause, string other)
     {
         var host = BuildHost();
@@ -128,7 +130,7 @@ public sealed class ReloadSpec : IDisposable
 
         ReloadHosting.Apply(built, built, actors);
         var rejected = actors.Profile.Value!;
-        Assert.Contains("dcron.limits.cluster: 'password=***", rejected.ReloadProblem, StringComparison.Ordinal);
+        Assert.Contains("dcron.limits.cluster: is invalid", rejected.ReloadProblem, StringComparison.Ordinal);
         Assert.Same(started.Tags, rejected.Tags);
         Assert.Equal((null, null), (actors.Limits.Value, actors.Runners.Value));
 

@@ -14,6 +14,7 @@ public sealed class SecretsSpec : IDisposable
     {
         var config = loading.Config("postgresql.conf")
             .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=h;Username=u;Password=hunter2", "akka.remote.dot-netty.tcp.ssl.certificate.password=hunter2")
+            .Set("akka.persistence.etcd.pasword=hunter2")
             .Load();
 
         Assert.DoesNotContain("hunter2", config.Printed, StringComparison.Ordinal);

@@ -59,7 +59,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Theory]
-    [InlineData("dcron.node.name=scheduler-1", "certificate was issued to executor-*")]
+    [InlineData("dcron.node.name=scheduler-1", "which was issued to executor-*")]
     [InlineData("dcron.node.connection=auto", "only linked executors")]
     [InlineData("dcron.trust.nodes.\"executor-*\"=executor,api", "only linked executors")]
     public async Task A_shared_certificate_is_for_linked_executors_of_its_name(string setting, string problem)

@@ -65,7 +65,7 @@ public sealed class InitSpec : IAsyncDisposable
         Done(await machine.InitAsync());
         Done(await other.InitAsync());
 
-        Assert.Matches("certificate was issued to a", await ProblemAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
+        Assert.Matches("which was issued to a", await ProblemAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
         Assert.Matches("belongs to another cluster", await ProblemAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
         File.Copy(other.TrustFile("node.pem"), machine.TrustFile("node.pem"), overwrite: true);
         Assert.Matches("node.pem.*an untrusted CA", await ProblemAsync());

@@ -1,0 +1,36 @@
+namespace Dcron.Node.Configuration;
+
+/// <summary>What lets other users of the machine read or run more than they should.</summary>
+internal static class Exposure
+{
+    private const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+
+    /// <summary>Each with its remedy.</summary>
+    public static IEnumerable<string> Of(NodeConfig config, bool isRoot)
+    {
+        if (OperatingSystem.IsWindows()) yield break;
+        if (IsOpen(config.DataDir))
+            yield return $"other users can open the data directory, which holds commands and their output. Run 'chmod o= {config.DataDir}', and reload";
+
+        // Without a certificate, the cluster port accepts every local user too.
+        var runsOthersLines = config.Crontabs is { Spool: not null } or { System.IsEmpty: false };
+        if (isRoot && runsOthersLines && !config.IsFallback && (config.Trust is null || !config.Access.Required))
+        {
+            var remedy = config.Trust is null ? "Stop the node and run 'dcrond init'" : "Remove dcron.auth.mode = anonymous, and restart the node";
+            yield return $"the node runs crontabs as root without full authentication, so every local user can run commands as root. {remedy}";
+        }
+    }
+
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    private static bool IsOpen(string directory)
+    {
+        try
+        {
+            return (File.GetUnixFileMode(directory) & Others) != UnixFileMode.None;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

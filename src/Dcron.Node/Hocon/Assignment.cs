@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Node.Hocon;
+
+/// <summary>One <c>path = value</c> of a file, before its substitutions are resolved.</summary>
+/// <param name="Value">The parts to concatenate; none for an empty section.</param>
+/// <param name="Origin">File, line and column of its key.</param>
+internal sealed record Assignment(string Path, ImmutableArray<ValuePart> Value, string Origin);
+
+internal abstract record ValuePart
+{
+    public sealed record Text(string Value) : ValuePart;
+
+    /// <summary>Unquoted white space, which counts only between texts.</summary>
+    public sealed record Space(string Value) : ValuePart;
+
+    public sealed record List(ImmutableArray<ImmutableArray<ValuePart>> Entries) : ValuePart;
+
+    /// <param name="Section">Where the file that contains it is included. The path is looked up there first.</param>
+    public sealed record Substitution(string Path, string Section, bool IsOptional) : ValuePart;
+}

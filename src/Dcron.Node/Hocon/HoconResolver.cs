@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Node.Hocon;
+
+/// <summary>
+/// Turns the assignments of a file into settings. As HOCON specifies, a substitution sees the final value of another key, and the earlier value
+/// of its own key.
+/// </summary>
+/// <param name="below">The layers below the file, which substitutions see too.</param>
+internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Settings below)
+{
+    private const int MaxDepth = 32;
+
+    // Characters copied and assignments searched. A few lines that each double a value would otherwise fill the memory.
+    private const int MaxWork = 8_000_000;
+
+    private readonly Dictionary<int, List<Setting>> resolved = [];
+    private readonly HashSet<int> resolving = [];
+    private long work;
+
+    /// <exception cref="ConfigException">A substitution has no value, or cannot be combined with its neighbors.</exception>
+    public IReadOnlyList<Setting> Resolve()
+    {
+        var all = new Settings();
+        for (var index = 0; index < assignments.Count; index++) all.Set(SettingsOf(index));
+        return [.. all.All];
+    }
+
+    private static bool AreRelated(string a, string b) => a == b || HoconPath.IsUnder(a, b) || HoconPath.IsUnder(b, a);
+
+    private List<Setting> SettingsOf(int index)
+    {
+        if (resolved.TryGetValue(index, out var known)) return known;
+        if (!resolving.Add(index)) throw Error(index, "its substitutions form a cycle");
+        if (resolving.Count > MaxDepth) throw Error(index, $"substitutions may be nested at most {MaxDepth} deep");
+        var settings = assignments[index].Value.IsEmpty ? [Blank(index) with { IsEmptySection = true }] : Concatenate(index, assignments[index].Value);
+        resolving.Remove(index);
+        return resolved[index] = settings;
+    }
+
+    private List<Setting> Concatenate(int index, ImmutableArray<ValuePart> parts)
+    {
+        var own = Blank(index);
+        var pieces = parts.SelectMany(part => PiecesOf(index, part).Select(value => (IsSpace: part is ValuePart.Space, Value: value))).ToList();
+        var values = pieces.Where(piece => !piece.IsSpace).Select(piece => piece.Value).ToList();
+        if (values.TrueForAll(value => value.Path != own.Path || value.IsEmptySection)) return values;
+        if (values.Exists(value => value.Path != own.Path || value.IsEmptySection)) throw Error(index, "a section cannot be combined with a value");
+        if (values.TrueForAll(value => value.List is null))
+        {
+            // Akka reads these settings again, and treats even quoted text in this way.
+            var text = string.Concat(pieces.Select(piece => piece.Value.Text)).Trim();
+            return [own with { Text = text == "null" || values.TrueForAll(value => value.Text is null) ? null : text }];
+        }
+
+        if (values.Exists(value => value.Text?.Length > 0))
+            throw Error(index, "a list cannot be combined with text. Write both as lists, or put text that has brackets in double quotes");
+        return [own with { List = [.. values.SelectMany(value => value.List ?? [])] }];
+    }
+
+    private IEnumerable<Setting> PiecesOf(int index, ValuePart part) => part switch
+    {
+        ValuePart.Text text => [Blank(index) with { Text = text.Value }],
+        ValuePart.Space space => [Blank(index) with { Text = space.Value }],
+        ValuePart.List list => [Blank(index) with { List = [.. list.Entries.Select(entry => EntryOf(index, entry))] }],
+        _ => Substitute(index, (ValuePart.Substitution)part),
+    };
+
+    private string EntryOf(int index, ImmutableArray<ValuePart> entry) =>
+        Concatenate(index, entry) is [{ List: null, IsEmptySection: false } value] && value.Path == assignments[index].Path
+            ? value.Text ?? "null"
+            : throw Error(index, "a list entry must be a string. To extend a list, write ${KEY} [ENTRY]");
+
+    /// <summary>What the substitution names, moved to the path of the assignment.</summary>
+    private List<Setting> Substitute(int index, ValuePart.Substitution substitution)
+    {
+        var own = Blank(index);
+        foreach (var target in new[] { HoconPath.Join(substitution.Section, substitution.Path), substitution.Path }.Distinct())
+        {
+            if (ValuesAt(target, index) is not { Count: > 0 } found) continue;
+            return [.. found.Select(setting => setting with { Path = own.Path + setting.Path[target.Length..], Origin = own.Origin })];
+        }
+
+        return substitution.IsOptional ? [] : throw Error(index, "a substitution names a setting that has no value. Put literal text in double quotes");
+    }
+
+    private List<Setting> ValuesAt(string target, int index)
+    {
+        var end = AreRelated(target, assignments[index].Path) ? index : assignments.Count;
+        Spend(index, end);
+        var related = Enumerable.Range(0, end).Where(other => AreRelated(assignments[other].Path, target));
+        var values = new Settings();
+        foreach (var setting in below.At(target).Concat(related.SelectMany(SettingsOf)))
+        {
+            var size = (setting.Text?.Length ?? 0) + (setting.List?.Sum(entry => entry.Length + IntPtr.Size) ?? 0);
+            Spend(index, size + setting.Path.Length + assignments[index].Path.Length);
+            values.Set(setting);
+        }
+
+        return [.. values.At(target)];
+    }
+
+    private void Spend(int index, int amount)
+    {
+        work += amount;
+        if (work > MaxWork) throw Error(index, "the substitutions of this file are too many or too large. Write the values out");
+    }
+
+    private Setting Blank(int index) => new(assignments[index].Path, null, null, assignments[index].Origin);
+
+    private ConfigException Error(int index, string message) => new(assignments[index].Origin, $"{assignments[index].Path}: {message}");
+}

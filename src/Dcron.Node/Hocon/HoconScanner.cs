@@ -1,0 +1,118 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+
+namespace Dcron.Node.Hocon;
+
+/// <summary>Reads the tokens of a HOCON text and tracks its position. An error gives the position and never the text, which may hold a credential.</summary>
+internal sealed class HoconScanner(string text, string file)
+{
+    private const string TripleQuote = "\"\"\"";
+
+    private static readonly SearchValues<char> NeedQuotes = SearchValues.Create("$\"{}[]:=,#`^?!@*&\\");
+
+    private int at;
+    private int line = 1;
+    private int lineStart;
+
+    public int Line => line;
+
+    public string Position => $"{file}, line {line}, column {at - lineStart + 1}";
+
+    public bool IsAtEnd => at >= text.Length;
+
+    /// <summary>The key that an error names. Empty: none.</summary>
+    public string Key { get; set; } = "";
+
+    public bool SeesComment => Sees("#") || Sees("//");
+
+    public bool Sees(string token) => text.AsSpan(at).StartsWith(token, StringComparison.Ordinal);
+
+    /// <summary>Whether <paramref name="word"/> is here, and white space or a quote follows it. Returns the next character after that space.</summary>
+    public char? AfterWord(string word) =>
+        Sees(word) && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest && rest.TrimStart() is [var next, ..] ? next : null;
+
+    public bool Skip(string token)
+    {
+        if (!Sees(token)) return false;
+        Read(token.Length);
+        return true;
+    }
+
+    /// <summary>Skips white space, line ends and comments.</summary>
+    public void SkipBlank()
+    {
+        while (!IsAtEnd && (SeesComment || char.IsWhiteSpace(text[at])))
+        {
+            if (SeesComment) ReadWhile(c => c != '\n');
+            else Advance();
+        }
+    }
+
+    public string ReadSpace() => ReadWhile(c => c != '\n' && char.IsWhiteSpace(c));
+
+    public string ReadUnquoted() => ReadWhile(c => !char.IsWhiteSpace(c) && IsUnquoted(c));
+
+    /// <summary>One segment of a path, which may contain spaces.</summary>
+    public string ReadUnquotedKey() => ReadWhile(c => c is not ('.' or '\n') && IsUnquoted(c) && !Sees("+=")).TrimEnd();
+
+    public string ReadQuoted()
+    {
+        var start = Position;
+        if (Skip(TripleQuote))
+        {
+            var raw = ReadWhile(_ => !Sees(TripleQuote) || Sees(TripleQuote + '"'));
+            return Skip(TripleQuote) ? raw : throw Error("unterminated \"\"\" string", start);
+        }
+
+        Advance();
+        var read = new StringBuilder();
+        while (!Skip("\""))
+        {
+            if (IsAtEnd || Sees("\n")) throw Error("unterminated quoted string", start);
+            read.Append(Sees("\\") ? ReadEscape() : Advance());
+        }
+
+        return read.ToString();
+    }
+
+    public ConfigException Error(string message, string? position = null) => new(position ?? Position, Key.Length > 0 ? $"{Key}: {message}" : message);
+
+    private bool IsUnquoted(char c) => !NeedQuotes.Contains(c) && !SeesComment;
+
+    private char ReadEscape()
+    {
+        var (from, column) = (line, at - lineStart + 1);
+        return Read(2) switch
+        {
+            [_, var same and ('"' or '\\' or '/')] => same,
+            @"\b" => '\b',
+            @"\f" => '\f',
+            @"\n" => '\n',
+            @"\r" => '\r',
+            @"\t" => '\t',
+            @"\u" when ushort.TryParse(Read(4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code) => (char)code,
+            _ => throw Error(@"invalid escape sequence; write a backslash as \\", $"{file}, line {from}, column {column}"),
+        };
+    }
+
+    private string Read(int length)
+    {
+        var end = at + length;
+        return ReadWhile(_ => at < end);
+    }
+
+    private string ReadWhile(Func<char, bool> accepts)
+    {
+        var start = at;
+        while (!IsAtEnd && accepts(text[at])) Advance();
+        return text[start..at];
+    }
+
+    private char Advance()
+    {
+        var c = text[at++];
+        if (c == '\n') (line, lineStart) = (line + 1, at);
+        return c;
+    }
+}
