@@ -46,6 +46,8 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         try
         {
             DataFolderFormat.Check(config.DataDir);
+            CreateDataDir(config.DataDir);
+            foreach (var exposure in Exposure.Of(config, Environment.IsPrivilegedProcess)) log.Warning("Security: {Warning:l}", exposure);
             outages = new(() => new OutageState(config.Application, new SerilogLoggerFactory(log).CreateLogger<OutageState>()));
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
             if (!config.IsFallback) reloader.Remember(config);
@@ -69,6 +71,19 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         finally
         {
             await CloseProbesAsync();
+        }
+    }
+
+    // First of all, because a directory that is created for one of its subdirectories is not private.
+    private static void CreateDataDir(string path)
+    {
+        try
+        {
+            PrivateFile.CreateFolder(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Whatever needs it reports that, and plain crontab lines run without it.
         }
     }
 
@@ -167,6 +182,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         await ReportIfSlowAsync(renewal, config, NodeExitCode.Configuration, "It is waiting for a new certificate. Check that it can reach a scheduler node.");
         await renewal;
         SqliteFolder.CheckStart(config.Storage);
+        SqliteFolder.NoteLoss(config.Storage);
         await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.Of(config.Storage), log, TimeProvider.System);
         config = config.With(PostgreSqlStart.WithNamedSessions(config.Storage));
         await using var abandoned = new AbandonedTransactions(config.Storage, log);

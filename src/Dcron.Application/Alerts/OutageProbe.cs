@@ -54,11 +54,12 @@ public sealed class OutageProbe(
     public async Task<Outage> LookAsync(CancellationToken cancel)
     {
         var reading = options.IsScheduler ? ReadAsync(cancel) : Task.FromResult<string?>(null);
-        var warning = store?.Latest is { IsHealthy: false } health ? health.Description : null;
+        var warning = store?.Latest is { IsHealthy: false } health ? $"{health.Description.TrimEnd('.')}. {health.Remedy}" : null;
         try
         {
             var cluster = await client.ShowClusterAsync(cancel);
-            var journal = cluster.PartitionsDown == 0 ? null : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal";
+            var journal = cluster.PartitionsDown == 0 ? null
+                : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. The active scheduler's log has the cause.";
             var history = await reading;
             return new Outage(null, history ?? journal, warning)
             {

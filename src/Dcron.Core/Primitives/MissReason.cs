@@ -73,7 +73,7 @@ public static class MissReasons
         MissReason.Upstream => "Repair and rerun the upstream job.",
         MissReason.UpstreamMissing => "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
         MissReason.Quarantined => "Check the log of the active scheduler for the error, then edit or delete the job.",
-        MissReason.LineInactive => "Correct the crontab, or remove the line.",
+        MissReason.LineInactive => "Correct the crontab or its directory, or remove the line.",
         MissReason.Unreported => "Check that dcrond runs there and can reach the cluster. Read its log, then restart it.",
         MissReason.NoRecord => "Check the logs of the job's node and of the active scheduler. If it continues, restart them.",
         MissReason.NotStarted => "If 'dcron doctor' reports its node as stalled, follow that remedy. Otherwise read the node's log, and restart it.",

@@ -1,4 +1,5 @@
 using Dcron.Core.Health;
+using Dcron.Runners.Platform;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Microsoft.Data.Sqlite;
@@ -14,6 +15,9 @@ public sealed class SqliteFolder(string dataDir)
 
     /// <summary>Says where they went.</summary>
     public string Moved { get; } = Path.Combine(dataDir, "journal.db.moved");
+
+    /// <summary>Exists until a user confirms that the loss of the journal was dealt with.</summary>
+    private string Lost { get; } = Path.Combine(dataDir, "journal.db.lost");
 
     public string? MovedTo => File.Exists(Moved) && File.Exists(Journal) ? File.ReadAllText(Moved).Trim() : null;
 
@@ -34,6 +38,14 @@ public sealed class SqliteFolder(string dataDir)
             + $"the copy. To roll back and lose all changes since the copy, delete {folder.Moved}.");
     }
 
+    /// <summary>Call it before the journal is created. A history without a journal is the only trace of the jobs that the node had.</summary>
+    public static void NoteLoss(StorageOptions config)
+    {
+        var folder = new SqliteFolder(config.DataDir);
+        if (!IsUsedBy(config) || File.Exists(folder.Journal) || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))) return;
+        PrivateFile.CreateIfMissing(folder.Lost);
+    }
+
     /// <summary>For as long as a node runs: a connection that stays open, by which a copy knows of it. Null: it is not on these files.</summary>
     public static IDisposable? Hold(StorageOptions config) =>
         IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal) ? folder.Open("PRAGMA schema_version") : null;
@@ -41,11 +53,8 @@ public sealed class SqliteFolder(string dataDir)
     /// <summary>A node keeps writing to a deleted journal, so only this can warn before a restart loses the jobs. Null: it is not on these files.</summary>
     public static StoreHealth? HealthOf(StorageOptions config)
     {
-        var journal = new SqliteFolder(config.DataDir).Journal;
-        if (!IsUsedBy(config) || !File.Exists(journal)) return null;
-        return new StoreHealth(() => File.Exists(journal) ? null : new StoreStatus(
-            $"{journal} was deleted or moved, so a restart would lose all jobs", IsHealthy: false, IsCritical: false,
-            "Save them now with 'dcron export --full', then restart the node and run 'dcron import'."));
+        var folder = new SqliteFolder(config.DataDir);
+        return IsUsedBy(config) && File.Exists(folder.Journal) ? new StoreHealth(folder.FindLoss) : null;
     }
 
     /// <summary>The journal, which no node can open until this is closed.</summary>
@@ -82,6 +91,17 @@ public sealed class SqliteFolder(string dataDir)
     public void NoteMove(string target) => StoreFolder.Write(Moved, target + "\n");
 
     private static bool IsUsedBy(StorageOptions config) => config.IsScheduler && config.Journal is { IsSqlite: true };
+
+    private StoreStatus? FindLoss()
+    {
+        if (!File.Exists(Journal))
+            return Warning("was deleted or moved, so a restart would lose all jobs", "Run 'dcron export --full' now, then restart the node.");
+        return File.Exists(Lost)
+            ? Warning("was missing when the node started, so its earlier jobs are gone", $"Run 'dcron backup restore' or 'dcron import', then delete {Lost}.")
+            : null;
+
+        StoreStatus Warning(string what, string remedy) => new($"{Journal} {what}", IsHealthy: false, IsCritical: false, remedy);
+    }
 
     // No node runs on a journal that is missing or damaged.
     private SqliteConnection? TryOpenAlone()
