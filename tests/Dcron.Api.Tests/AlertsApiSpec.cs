@@ -54,7 +54,9 @@ public sealed class AlertsApiSpec : ApiSpec
         using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
         access.Enter(new Caller(CallerKind.Person, "web", Role.Operator, [new("team", "web")]), "127.0.0.1", "ui");
         var alerts = new FakeAlerts();
-        var service = new SilenceService(access, alerts);
+        foreach (var team in new[] { "web", "db" })
+            await Host.SendAsync(HttpMethod.Put, $"/api/jobs/{team}-job", $$"""{"labels": {"team": "{{team}}"}, {{Backup[1..]}}""");
+        var service = new SilenceService(access, alerts, new GuardedClient(Client, Client.Projection, Client.Projection, access));
         var everything = new Silence("", default, access.Now.AddHours(1), "", "") { Jobs = ["*"] };
 
         await service.AddAsync(everything, default);

@@ -30,7 +30,7 @@ public sealed class FindingsApiSpec : ApiSpec
         ["adoption"] = (With(b => b with { CouldAdopt = true }), 0, @"adoption +warning +running commands on b lose .* dcron\.executor\.orphans = adopt"),
         ["environment"] = (With(b => b with { InheritsAllVariables = true }), 0, @"environment +warning +jobs on b inherit .*inherit-environment"),
         ["shim"] = (With(b => b with { Problems = NodeProblems.Of("It hangs.", null) }), 0, "shim +warning +the shim .* a problem on b.*On b: It hangs"),
-        ["reload"] = (With(b => b with { Problems = NodeProblems.Of(null, "a typo") }), 0, "reload +warning +.* not in effect on b.*On b: a typo"),
+        ["reload"] = (With(b => b with { Problems = NodeProblems.None.Add("reload", "a typo") }), 0, "reload +warning +.* not in effect on b.*On b: a typo"),
         ["downed"] = (Downed(ListChange.Crashed, hoursAgo: 23), 0, "nodes +warning +downed after a failure and still missing: c. Run"),
         ["downed long ago"] = (Downed(ListChange.LostContact, hoursAgo: 25), 0, "nodes +ok "),
         ["downed by an operator"] = (Downed("ada downed it", hoursAgo: 1), 0, "nodes +ok "),

@@ -148,7 +148,7 @@ public sealed class JobsApiSpec : ApiSpec
         var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run");
 
         Assert.Contains("/api/jobs/backup/executions", answer.AssertProblem(503, "scheduler-unavailable"));
-        Assert.Equal("1", answer.Headers.RetryAfter!.ToString());
+        Assert.Null(answer.Headers.RetryAfter);
     }
 
     [Fact]

@@ -83,6 +83,9 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
             case AcknowledgeAlerts m: Answer(AlertControls.Decide(book, m), Sender); break;
             case AddSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
             case RemoveSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
+            // An evaluation that is under way may have read the output already.
+            case DeleteAlertOutput when looking: Stash.Stash(); break;
+            case DeleteAlertOutput m: DeleteOutput(m, Sender); break;
             case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
             case RestoreIncidents m: Answer(new AlertEntry { Watches = m.Troubles.RemoveAll(w => book.Watches.ContainsKey(w.Key)) }, Sender); break;
             default: return false;
@@ -149,6 +152,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         {
             AlertMeters.Raised(look.Found.Alerts);
             looking = false;
+            Stash.UnstashAll();
             if (look.Failure is null && evaluator.IsBehind) Look();
             Send();
         });
@@ -188,6 +192,17 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     });
 
     private void Answer((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) => Write(decision.Entry, () => asker.Tell(decision.Answer));
+
+    // The snapshot lets the journal drop the entries that still have the output, including those of alerts that are no longer kept.
+    private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
+    {
+        var (entry, answer) = AlertControls.Decide(book, asked);
+        Write(entry with { Floor = book.Floor }, () =>
+        {
+            SaveState(book.Whole);
+            asker.Tell(answer);
+        });
+    }
 
     private void Write(AlertEntry entry, Action then)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Alerts;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -105,6 +106,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         var sights = await partitions.ReadAsync(names, cancel);
         shellJobs = [.. sights.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
         await ReadAsync(expected.Reads(sights.Values, now), cancel);
+        var shortNames = await ReadShortNamesAsync(sights.Values, cancel);
         var gone = names.FindAll(name => !sights.ContainsKey(name));
         gone.ForEach(expected.Forget);
         catchingUp.ExceptWith(gone);
@@ -113,6 +115,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         foreach (var sight in sights.Values)
         {
             var job = await expected.CompleteAsync(sight, now, cancel) with { Setbacks = news.GetValueOrDefault(sight.Name, []) };
+            if (shortNames.TryGetValue(job.Name, out var shortName)) job = job with { ShortName = shortName.Value };
             if (!now.Reaches(startsKnownAt, LedgersWithin) && sight.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero))
                 job = job with { Runs = [] };
             if (job.IsCatchingUp(now)) catchingUp.Add(job.Name);
@@ -121,6 +124,16 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         }
 
         return found;
+    }
+
+    // A filter that names an existing job means that job, and not a crontab line of the same name.
+    private async Task<Dictionary<JobId, JobId>> ReadShortNamesAsync(IEnumerable<JobAlertFacts> jobs, CancellationToken cancel)
+    {
+        var names = new Dictionary<JobId, JobId>();
+        foreach (var job in jobs.Where(job => job.Definition.Crontab is not null))
+            if (JobId.TryOf(WatchedNames.ShortOf(job.Name.Value), out var shortName)) names[job.Name] = shortName;
+        var taken = await partitions.ReadAsync(names.Values, cancel);
+        return names.Where(name => !taken.ContainsKey(name.Value)).ToDictionary();
     }
 
     private async Task<Alert> WithOutputAsync(Alert alert, CancellationToken cancel)

@@ -46,7 +46,7 @@ public sealed class AuditLog : IAudit, IDisposable
         {
             Owe(entry.Ended(AuditOutcome.Failed, "the audit log was unavailable"));
             throw new SchedulerUnavailableException(
-                $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}", fault);
+                $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}", fault) { ChangedNothing = true };
         }
 
         try

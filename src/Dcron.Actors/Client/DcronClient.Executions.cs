@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
 using Dcron.Core.History;
@@ -36,6 +37,30 @@ public sealed partial class DcronClient
         var recorded = (await AskHistoryAsync<ExecutionsListed>(new ListExecutions(job, cursor, limit), cancel)).Page;
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
         return ExecutionFacts.PageOf(recorded, found.Job?.Open ?? found.Left, found.Closed, behind, limit);
+    }
+
+    public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
+    {
+        if (HasOlderScheduler) throw new NotSupportedException("A scheduler node runs a release that cannot delete output. Upgrade it first.");
+        var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
+        var running = (found.Job?.Open ?? found.Left).Where(open => open.Attempts.Any(attempt => attempt.StartedAt is not null))
+            .Select(open => open.Id).Where(id => id == (execution ?? id)).ToImmutableArray();
+        // This waits for a record that is on its way to the history.
+        var latest = execution ?? found.Closed.MaxBy(closed => closed.Attempts.Max(attempt => attempt.Result?.FinishedAt))?.Id;
+        var isKnown = (latest is { } id && await FindExecutionAsync(id, cancel) is not null) || (execution is null && found.Job is not null);
+
+        var (count, step) = (0, new OutputDeleted(0, Next: null));
+        do
+        {
+            step = await AskHistoryAsync<OutputDeleted>(new DeleteOutput(job, execution, step.Next), cancel);
+            count += step.Executions;
+        }
+        while (step.Next is not null);
+
+        // After the history, from which a new alert would copy it again. An alert can outlive its job and its execution.
+        await ChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
+        isKnown = isKnown || count > 0 || !running.IsEmpty || (execution is null && await FindDeletedAsync(job, cancel) is not null);
+        return isKnown ? new DeletedOutput(count, running) : null;
     }
 
     public async Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)

@@ -4,6 +4,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
+using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -42,10 +43,33 @@ public sealed partial class DcronClient : IDcronClient
         output = new AttemptOutput(peers, FindExecutionAsync, clock);
     }
 
-    public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel) =>
-        WhyHeldBack(command) is { } reason
-            ? Task.FromResult<JobReply>(new JobReply.Refused(reason))
-            : ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
+    private bool HasOlderScheduler => peers.MemberRoles().Any(NodeRoles.IsOlderScheduler);
+
+    public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
+    {
+        if (WhyHeldBack(command) is { } reason) return Task.FromResult<JobReply>(new JobReply.Refused(reason));
+        if (command is JobCommand.Resume { SkipsMissed: true } resume && HasOlderScheduler) return ResumeInStepsAsync(resume, cancel);
+        return ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
+    }
+
+    // Before 0.4.0, a scheduler skips the missed due times only if the job's policy says so. This is needed only during a rolling upgrade.
+    private async Task<JobReply> ResumeInStepsAsync(JobCommand.Resume resume, CancellationToken cancel)
+    {
+        var plain = resume with { SkipsMissed = false };
+        if (await FindJobAsync(resume.Job, cancel) is not { Definition: { Crontab: null, Misfire.Policy: not CatchUp.Skip } job } view)
+            return await SendAsync(plain, cancel);
+        var skipping = new JobCommand.Put(job with { Misfire = job.Misfire with { Policy = CatchUp.Skip } }) { Expected = JobVersion.Of(view) };
+        try
+        {
+            await SendAsync(skipping, cancel);
+            return await SendAsync(plain, cancel);
+        }
+        finally
+        {
+            if (await FindJobAsync(resume.Job, CancellationToken.None) is { } now && now.Definition.Equals(skipping.Definition))
+                await SendAsync(new JobCommand.Put(job) { Expected = JobVersion.Of(now) }, CancellationToken.None);
+        }
+    }
 
     private string? WhyHeldBack(JobCommand command) => command switch
     {
@@ -96,6 +120,7 @@ public sealed partial class DcronClient : IDcronClient
     {
         var reply = await SendAsync(new JobCommand.RestartTally(job), cancel);
         await AskHistoryAsync<HistoryDeleted>(new DeleteHistory(job), cancel);
+        if (!HasOlderScheduler) await ChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, ""), cancel);
         return reply is not JobReply.NotFound;
     }
 

@@ -64,6 +64,11 @@ public interface IDcronClient
     /// <summary>Deletes everything that is recorded of a job, and counts its successes and failures from nought. False: there is no such job.</summary>
     Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel);
 
+    /// <summary>Deletes recorded output, and what alerts have copied from it. Null: neither the job nor anything to delete is known.</summary>
+    /// <param name="execution">Null: all of the job's.</param>
+    /// <exception cref="NotSupportedException">A scheduler node runs a release that cannot.</exception>
+    Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel);
+
     /// <summary>What an attempt writes from a byte on, as it writes it; waits for it to start and ends when it has ended. Read slowly, it leaves out the middle and says so.</summary>
     IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel);
 

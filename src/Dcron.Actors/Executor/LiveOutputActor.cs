@@ -54,8 +54,10 @@ internal sealed class LiveOutputActor : UntypedActor
     private void Answer(AskOutput asked)
     {
         var now = clock.GetUtcNow();
-        if ((running.GetValueOrDefault(asked.Attempt) ?? read.GetValueOrDefault(asked.Attempt).Output) is { } output) read[asked.Attempt] = (output, now);
-        var answer = Read(asked);
+        var isRunning = running.TryGetValue(asked.Attempt, out var output);
+        if (isRunning) read[asked.Attempt] = (output!, now);
+        // An ended attempt's buffer is only for readers that have begun. Others use the history, where the output may have been deleted.
+        var answer = isRunning || asked.Offset > 0 ? Read(asked) : OutputRead.Nothing;
         if (asked.Wait && answer is { Here: true, Ended: false, Part: null }) waiting.Add(new Reader(asked, Sender, now + LongestWait));
         else Sender.Tell(answer);
         SetTimer(now);

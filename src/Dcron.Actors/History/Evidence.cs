@@ -11,8 +11,9 @@ public static class Evidence
     /// <summary>
     /// Of two records of one attempt the greater evidence stays, and among equals the later. What was seen beats what was concluded
     /// (Lost is a conclusion), then a record that knows the start beats one that does not, then one with output beats one without.
+    /// Deleted output beats output, so that a repeated record cannot bring it back.
     /// </summary>
-    public static int Of(AttemptRecord record) => Of(record.Result) + (record.Output.Length == 0 ? 0 : 1);
+    public static int Of(AttemptRecord record) => Of(record.Result) + record.Output switch { "" => 0, OutputNotes.Deleted => 2, _ => 1 };
 
     /// <summary>The same for a result without its output.</summary>
     public static int Of(AttemptResult result) => (result.Outcome == Outcome.Lost ? 0 : 4) + (result.StartedAt is null ? 0 : 2);

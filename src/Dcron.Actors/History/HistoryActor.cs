@@ -35,6 +35,7 @@ public sealed class HistoryActor : UntypedActor
     private readonly WriteQueue queue = new(maxBytes: 64L * 1024 * 1024);
     private readonly TrimPlan trims = new();
     private readonly Deletions deletions = new();
+    private readonly Queue<(DeleteOutput Asked, IActorRef Asker)> outputDeletions = [];
     private readonly CleanupFailures cleanup = new();
     private readonly BatchCoalescer coalescer = new();
     private readonly ITimer minutes;
@@ -89,6 +90,7 @@ public sealed class HistoryActor : UntypedActor
                 Read(async () => HistoryReplies.Of(m, await store.SummarizeAsync(m.After, m.Through, stopping), isRemote));
                 break;
             case DeleteHistory m: deletions.Add(m.Job, Sender); Work(); break;
+            case DeleteOutput m: outputDeletions.Enqueue((m, Sender)); Work(); break;
             case TrimJobs m: trims.Review(m.Jobs); break;
             case AskHistoryHealth: Sender.Tell(Health()); break;
             case Done m when ReferenceEquals(m.By, this): Finish(m); break;
@@ -137,8 +139,12 @@ public sealed class HistoryActor : UntypedActor
         if (isBusy || isBackingOff) return;
         if (isOpen && !isTrimming && writing.Count == 0 && (deletions.Any || isUntidy || hasOlder || trims.HasTurns)) Trim();
         if (!isOpen) Open();
+        else if (writing.Count == 0 && outputDeletions.TryDequeue(out var next)) DeleteOutput(next.Asked, next.Asker);
         else if (writing.Count > 0 || !queue.IsEmpty) Write();
     }
+
+    private void DeleteOutput(DeleteOutput asked, IActorRef asker) => Start(
+        Task.Run(() => OutputDeletion.StepAsync(store, asked, stopping), stopping), done => asker.Tell(done), why => asker.Tell(new HistoryFailed(why)));
 
     private void Open()
     {

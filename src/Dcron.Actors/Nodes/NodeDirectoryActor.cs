@@ -254,7 +254,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             InheritsAllVariables = load is { InheritsAllVariables: true },
             CouldAdopt = load is { CouldAdopt: true },
             Adoptable = load?.Adoptable ?? 0,
-            Problems = NodeProblems.Of(load?.ShimProblem, ProfileOf(member)?.ReloadProblem, load?.CrontabProblem),
+            Problems = NodeProblems.Of(load?.ShimProblem, ProfileOf(member), load?.CrontabProblem),
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,

@@ -53,6 +53,15 @@ public sealed record DeleteHistory(JobId Job);
 
 public sealed record HistoryDeleted(JobId Job);
 
+/// <summary>Client to a history actor: one step of deleting output; answered by <see cref="OutputDeleted"/> or <see cref="HistoryFailed"/>.</summary>
+/// <param name="Execution">Null: all of the job's, newest first.</param>
+/// <param name="Cursor">As returned in <see cref="OutputDeleted.Next"/>; null for the first step.</param>
+public sealed record DeleteOutput(JobId Job, ExecutionId? Execution, string? Cursor);
+
+/// <param name="Executions">How many had output in this step.</param>
+/// <param name="Next">Null: it was the last step.</param>
+public sealed record OutputDeleted(int Executions, string? Next);
+
 /// <summary>The store did not answer a query, or its answer fits no message.</summary>
 /// <param name="Reason">One sentence for people.</param>
 public sealed record HistoryFailed(string Reason)

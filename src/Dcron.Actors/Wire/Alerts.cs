@@ -18,6 +18,8 @@ internal static partial class WireMapper
     public static partial ChannelView ToCore(this Proto.AlertChannel proto);
     public static partial Proto.AddSilence ToProto(this AddSilence model);
     public static partial AddSilence ToCore(this Proto.AddSilence proto);
+    public static partial Proto.DeleteAlertOutput ToProto(this DeleteAlertOutput model);
+    public static partial DeleteAlertOutput ToCore(this Proto.DeleteAlertOutput proto);
     public static partial Proto.RemoveSilence ToProto(this RemoveSilence model);
     public static partial RemoveSilence ToCore(this Proto.RemoveSilence proto);
     public static partial Proto.AcknowledgeAlerts ToProto(this AcknowledgeAlerts model);
@@ -49,6 +51,7 @@ internal static partial class WireMapper
         Until = Millis(silence.Until),
         By = silence.By,
         Reason = silence.Reason,
+        Subject = silence.Subject,
         Jobs = { silence.Jobs },
         Labels = { silence.Labels.Select(label => ToProto(label)) },
         Nodes = { silence.Nodes },
@@ -58,6 +61,7 @@ internal static partial class WireMapper
     public static Silence ToCore(this Proto.AlertSilence silence) =>
         new(silence.Id, Instant(silence.CreatedAt), Instant(silence.Until), silence.By, silence.Reason)
     {
+        Subject = silence.Subject,
         Jobs = [.. silence.Jobs],
         Labels = silence.Labels.Read(label => label.ToCore()),
         Nodes = [.. silence.Nodes],
@@ -71,7 +75,8 @@ internal static partial class WireMapper
     private static partial AlertEntry Plain(Proto.AlertEntry proto);
 
     public static partial Proto.TestAlert ToProto(this TestAlert model);
-    public static TestAlert ToCore(Proto.TestAlert test) => new(test.Channel, test.Job, test.Labels.Read(), new Owner(test.OwnerName, test.OwnerEmail));
+    public static TestAlert ToCore(Proto.TestAlert test) =>
+        new(test.Channel, test.Job, test.Labels.Read(), new Owner(test.OwnerName, test.OwnerEmail)) { ShortName = test.ShortName };
 
     public static Proto.Alert ToProto(this Alert alert)
     {
@@ -98,6 +103,7 @@ internal static partial class WireMapper
         Node = alert.Node,
         Reason = MissReasons.FromCode(alert.Reason),
         IsOngoing = alert.IsOngoing,
+        ShortName = alert.ShortName,
         Output = alert.Output,
         Downstream = [.. alert.Downstream],
         Description = alert.Description,

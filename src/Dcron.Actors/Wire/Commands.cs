@@ -39,7 +39,7 @@ internal static partial class WireMapper
     public static JobCommand.Delete ToCore(this Proto.DeleteJob command) => new(Job(command.Job)) { Expected = command.Expected?.ToCore() };
 
     public static partial Proto.ResumeJob ToProto(this JobCommand.Resume model);
-    public static JobCommand.Resume ToCore(this Proto.ResumeJob command) => new(Job(command.Job));
+    public static JobCommand.Resume ToCore(this Proto.ResumeJob command) => new(Job(command.Job)) { SkipsMissed = command.SkipsMissed };
 
     public static partial Proto.CancelBackfill ToProto(this JobCommand.CancelBackfill model);
     public static JobCommand.CancelBackfill ToCore(this Proto.CancelBackfill command) => new(Job(command.Job));

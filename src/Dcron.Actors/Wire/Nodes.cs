@@ -39,8 +39,11 @@ internal static partial class WireMapper
 
     public static partial Proto.NodeProfile ToProto(this NodeProfile model);
 
-    public static NodeProfile ToCore(this Proto.NodeProfile profile) =>
-        Plain(profile) with { ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null };
+    public static NodeProfile ToCore(this Proto.NodeProfile profile) => Plain(profile) with
+    {
+        ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null,
+        Exposure = profile.HasExposure ? profile.Exposure : null,
+    };
 
     [UserMapping(Default = false)]
     private static partial NodeProfile Plain(Proto.NodeProfile proto);

@@ -23,6 +23,10 @@ internal static partial class WireMapper
     public static partial ReadRange ToCore(this Proto.ReadRange proto);
     public static partial Proto.DeleteHistory ToProto(this DeleteHistory model);
     public static partial DeleteHistory ToCore(this Proto.DeleteHistory proto);
+    public static partial Proto.DeleteOutput ToProto(this DeleteOutput model);
+    public static DeleteOutput ToCore(this Proto.DeleteOutput asked) => new(Job(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null);
+    public static partial Proto.OutputDeleted ToProto(this OutputDeleted model);
+    public static OutputDeleted ToCore(this Proto.OutputDeleted done) => new(done.Executions, done.HasNext ? done.Next : null);
     public static partial Proto.HistoryDeleted ToProto(this HistoryDeleted model);
     public static partial HistoryDeleted ToCore(this Proto.HistoryDeleted proto);
     public static partial Proto.HistoryFailed ToProto(this HistoryFailed model);

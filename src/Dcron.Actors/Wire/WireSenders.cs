@@ -42,7 +42,7 @@ internal static class WireSenders
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand), typeof(ReadBackup),
         typeof(ChannelCommand), typeof(ChannelsConfirmed),
-        typeof(ChangeQuestion), typeof(ReadSummary),
+        typeof(ChangeQuestion), typeof(ReadSummary), typeof(DeleteOutput),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
@@ -56,7 +56,7 @@ internal static class WireSenders
         typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
         typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
-        typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer), typeof(BackupPage),
+        typeof(OutputDeleted), typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer), typeof(BackupPage),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
         typeof(ChangeAnswer), typeof(SummaryRead),
 

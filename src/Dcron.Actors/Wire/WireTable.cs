@@ -74,6 +74,8 @@ internal static class WireTable
         Row("hsq", WireMapper.ToProto, Proto.ReadSummary.Parser, WireMapper.ToCore),
         Row("hsa", WireMapper.ToProto, Proto.SummaryRead.Parser, WireMapper.ToCore),
         Row("hde", WireMapper.ToProto, Proto.DeleteHistory.Parser, WireMapper.ToCore),
+        Row("hdo", WireMapper.ToProto, Proto.DeleteOutput.Parser, WireMapper.ToCore),
+        Row("hod", WireMapper.ToProto, Proto.OutputDeleted.Parser, WireMapper.ToCore),
         Row("hdd", WireMapper.ToProto, Proto.HistoryDeleted.Parser, WireMapper.ToCore),
         Row("hf", WireMapper.ToProto, Proto.HistoryFailed.Parser, WireMapper.ToCore),
         Row("hha", WireMapper.ToProto, Proto.AskHistoryHealth.Parser, WireMapper.ToCore),
@@ -183,6 +185,7 @@ internal static class WireTable
         Row("als", WireMapper.ToProto, Proto.AlertsShown.Parser, WireMapper.ToCore),
         Row("alk", WireMapper.ToProto, Proto.AcknowledgeAlerts.Parser, WireMapper.ToCore),
         Row("sia", WireMapper.ToProto, Proto.AddSilence.Parser, WireMapper.ToCore),
+        Row("ado", WireMapper.ToProto, Proto.DeleteAlertOutput.Parser, WireMapper.ToCore),
         Row("sir", WireMapper.ToProto, Proto.RemoveSilence.Parser, WireMapper.ToCore),
 
         // Managed channels.

@@ -47,10 +47,12 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         {
             case RefusalException refusal:
                 return DkronReply.Text(refusal.Answer(http.Response).Kind.Status, refusal.Message);
-            case SchedulerUnavailableException:
-                return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, e.Message);
+            case SchedulerUnavailableException unavailable:
+                return DkronReply.Unavailable(e.Message, unavailable.IsSafeToRetry);
             case OperationCanceledException:
-                return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, "The answer did not come in time, or this node is stopping. Whether a change was carried out is not known: look before repeating it.");
+                return DkronReply.Unavailable(
+                    "The answer did not come in time, or this node is stopping. Whether a change was carried out is not known: look before repeating it.",
+                    isSafeToRetry: HttpMethods.IsGet(http.Request.Method));
             case BadHttpRequestException bad:
                 return DkronReply.Text(bad.StatusCode, bad.Message);
             default:

@@ -32,6 +32,8 @@ internal sealed class DkronReply : IResult
     /// <summary>What the answer does not show and its reader should know, for the header <c>X-Dcron-Note</c>.</summary>
     public IReadOnlyCollection<string> Notes { get; init; } = [];
 
+    private bool IsSafeToRetry { get; init; } = true;
+
     public static DkronReply Json(int status, Action<Utf8JsonWriter> write, int? total = null, string? location = null, IReadOnlyCollection<string>? notes = null) =>
         new(status, write, null) { Total = total, Location = location, Notes = notes ?? [] };
 
@@ -47,6 +49,9 @@ internal sealed class DkronReply : IResult
 
     public static DkronReply Text(int status, string text) => new(status, null, DkronWording.Released(text));
 
+    public static DkronReply Unavailable(string text, bool isSafeToRetry) =>
+        new(StatusCodes.Status503ServiceUnavailable, null, DkronWording.Released(text)) { IsSafeToRetry = isSafeToRetry };
+
     public static DkronReply Empty(int status, params IReadOnlyCollection<string> notes) => new(status, null, null) { Notes = notes };
 
     public async Task ExecuteAsync(HttpContext httpContext)
@@ -56,7 +61,7 @@ internal sealed class DkronReply : IResult
         if (Total is { } total) response.Headers["X-Total-Count"] = total.ToString(CultureInfo.InvariantCulture);
         if (Location is not null) response.Headers.Location = Location;
         foreach (var note in Notes.Take(MaxNotes)) response.Headers.Append("X-Dcron-Note", Ascii(DkronWording.Released(note)));
-        if (status == StatusCodes.Status503ServiceUnavailable) response.Headers.RetryAfter = "1";
+        if (status == StatusCodes.Status503ServiceUnavailable && IsSafeToRetry) response.Headers.RetryAfter = "1";
         var body = Body(httpContext.Request.Query.ContainsKey("pretty"));
         response.ContentLength = body.Length;
         if (body.IsEmpty) return;

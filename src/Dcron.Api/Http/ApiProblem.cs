@@ -27,6 +27,9 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
 
     public static ApiProblem InvalidChannelName(string name) => InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
 
+    /// <summary>False: there is no <c>Retry-After</c>, which some clients follow by themselves.</summary>
+    public bool IsSafeToRetry { get; init; } = true;
+
     public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidQuery, Problem.Summary(fields), fields);
 
     public static ApiProblem InvalidDocument(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidDocument, Problem.Summary(fields), fields);
@@ -41,7 +44,7 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     public Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        if (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests) response.Headers.RetryAfter = "1";
+        if (IsSafeToRetry && (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests)) response.Headers.RetryAfter = "1";
         var errors = Fields.GroupBy(problem => problem.Field.Length > 0 ? problem.Field : WholeBody, problem => (problem with { Field = "" }).ToString())
             .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field]);
         return JsonAnswer.Of(new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors), Kind.Status, ContentType)

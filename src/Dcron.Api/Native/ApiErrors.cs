@@ -64,12 +64,15 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         {
             case RefusalException refusal:
                 return refusal.Answer(http.Response);
-            case SchedulerUnavailableException:
-                return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message);
+            case SchedulerUnavailableException unavailable:
+                return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message) { IsSafeToRetry = unavailable.IsSafeToRetry };
             case OperationCanceledException:
                 return new ApiProblem(
                     ProblemKind.SchedulerUnavailable,
-                    "The request timed out, or this node is shutting down. A change may or may not have been applied, so check before retrying.");
+                    "The request timed out, or this node is shutting down. A change may or may not have been applied, so check before retrying.")
+                {
+                    IsSafeToRetry = HttpMethods.IsGet(http.Request.Method),
+                };
             case BadHttpRequestException bad:
                 return new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, bad.Message);
             default:

@@ -76,6 +76,7 @@ internal static class ExecutionsApi
             .Answers(200, "OutputText", type: "text/plain")
             .Answers(200, "OutputEvents", type: "text/event-stream")
             .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
+        OutputDeletionApi.Map(api);
         api.MapPost("/executions/{id}/mark-succeeded", RunsApi.MarkAsync).Needs(Right.Operate)
             .Describe("markSucceeded", """
                 Marks a failed or skipped due time as succeeded without running it, and lets its dependent jobs continue. The failed execution stays

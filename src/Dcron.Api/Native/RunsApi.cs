@@ -32,26 +32,19 @@ internal static class RunsApi
         var (wanted, badBody) = await ReadAsync(http.Request);
         if (badBody is not null) return badBody;
 
-        try
+        var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.OfKey(key))
         {
-            var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.OfKey(key))
-            {
-                Force = wanted.Force,
-                Overrides = wanted.Overrides,
-                InPlaceOf = wanted.InPlaceOf,
-                By = wanted.By,
-            };
-            var reply = await jobs.RunAsync(run, http.RequestAborted);
-            return reply is JobReply.RunAccepted accepted ? Started(http, accepted.Execution) : JobsApi.Refusal(reply);
-        }
-        catch (SchedulerUnavailableException) when (key is null)
-        {
-            // Unlike other commands this one, sent again, is another run.
-            return new ApiProblem(
-                ProblemKind.SchedulerUnavailable,
-                $"The scheduler did not respond in time. Job '{job}' may or may not have started, so retrying could run it twice. Check "
-                    + $"/api/jobs/{job}/executions first, and send the {KeyHeader} header to make retries safe.");
-        }
+            Force = wanted.Force,
+            Overrides = wanted.Overrides,
+            InPlaceOf = wanted.InPlaceOf,
+            By = wanted.By,
+        };
+        var send = () => jobs.RunAsync(run, http.RequestAborted);
+        var reply = await (key is not null ? send() : SchedulerUnavailableException.SendOnceAsync(
+            send,
+            $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
+                + $"and send the {KeyHeader} header to make retries safe."));
+        return reply is JobReply.RunAccepted accepted ? Started(http, accepted.Execution) : JobsApi.Refusal(reply);
     }
 
     public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, JobService jobs, IJobProjection projection)

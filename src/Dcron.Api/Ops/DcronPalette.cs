@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Errors;
 using Dcron.Application.Jobs;
@@ -58,7 +59,10 @@ public static class DcronPalette
 
     private static async Task<IEnumerable<string>> RunAsync(IDcronClient client, OpsValues values, CancellationToken cancel)
     {
-        var reply = await client.SendAsync(new JobCommand.Run(JobOf(values), RunSuffix.Manual()) { By = "ops" }, cancel);
+        var run = new JobCommand.Run(JobOf(values), RunSuffix.Manual()) { By = "ops" };
+        var reply = await SchedulerUnavailableException.SendOnceAsync(
+            () => client.SendAsync(run, cancel),
+            $"Job '{run.Job}' may or may not have started, so retrying could run it twice. Check 'dcron job history {run.Job}' first.");
         return reply is JobReply.RunAccepted accepted ? [accepted.Execution.ToString()] : throw RefusalException.Of(reply);
     }
 

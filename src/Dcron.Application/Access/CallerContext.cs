@@ -94,14 +94,6 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         return signed;
     }
 
-    /// <summary>The same caller within the same labels, for a step that Dcron takes by itself and of which they see nothing.</summary>
-    public CallerContext As(Role role) => new(settings, tokens, clock, observer)
-    {
-        Caller = Caller?.Role < role ? Caller with { Role = role } : Caller,
-        From = From,
-        Door = Door,
-    };
-
     internal CallerContext Unaudited() => new(settings, tokens, clock) { Caller = Caller, From = From, Door = Door };
 
     public void Dispose()

@@ -16,10 +16,6 @@ public sealed partial class GuardedClient
     public GuardedClient DryRun(JobReadModel? known = null) =>
         new(whole, allJobs, jobs, access.Unaudited()) { simulation = new SchedulerSimulation(whole, allJobs, access.Now), snapshot = known };
 
-    /// <inheritdoc cref="CallerContext.As"/>
-    /// <remarks>Such steps are not the caller's changes, so they are not recorded for undo.</remarks>
-    public GuardedClient As(Role role) => new(whole, allJobs, jobs, access.As(role)) { simulation = simulation, snapshot = snapshot };
-
     // The scheduler refuses neither.
     private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) => Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));
 

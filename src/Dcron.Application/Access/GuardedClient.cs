@@ -5,6 +5,7 @@ using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -58,14 +59,8 @@ public sealed partial class GuardedClient(
     {
         var change = new Change("job.delete-history", $"job/{job}");
         var caller = access.Demand(Right.Edit, change);
-        if (caller.IsLimited && await IsInTrashOfOthersAsync(caller, job, cancel) && await HasOwnJobAsync())
-            throw access.Refuse(change,
-                $"The history of '{job}' includes a deleted job outside the label scope of '{caller.Name}'. Ask an editor with access to both jobs.");
-        var present = caller.IsLimited ? await FindAnyJobAsync(job, cancel) : null;
-        if (await RefuseOutsideLabelsAsync(Signed(new JobCommand.RestartTally(job), caller), present, change, cancel) is not null) return false;
+        if (!await MayDeleteHistoryAsync(caller, job, change, cancel)) return false;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
-
-        async Task<bool> HasOwnJobAsync() => await FindJobAsync(job, cancel) is not null || await FindDeletedAsync(job, cancel) is not null;
 
         async Task<bool> DeleteAsync()
         {
@@ -79,6 +74,27 @@ public sealed partial class GuardedClient(
         async Task<bool> IsOwnAsync(Caller by) =>
             await whole.SendAsync(Signed(new JobCommand.RestartTally(job), by), cancel) is JobReply.Accepted
             || (await FindDeletedAsync(job, cancel) is not null && await whole.FindJobAsync(job, cancel) is null);
+    }
+
+    public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
+    {
+        var change = new Change("job.delete-output", $"job/{job}", execution?.ToString() ?? "all executions");
+        var caller = access.Demand(Right.Edit, change);
+        // Executions of an earlier job with this name may be another team's.
+        if (caller.IsLimited && !(await MayDeleteHistoryAsync(caller, job, change, cancel) && await HasOwnJobAsync(job, cancel))) return null;
+        return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
+
+        async Task<DeletedOutput?> DeleteAsync()
+        {
+            try
+            {
+                return await whole.DeleteOutputAsync(job, execution, cancel);
+            }
+            catch (NotSupportedException e)
+            {
+                throw new RefusalException(ProblemKind.Refused, e.Message);
+            }
+        }
     }
 
     public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
@@ -152,6 +168,18 @@ public sealed partial class GuardedClient(
             : $"'{caller.Name}' has the role {caller.Standing}, and {name} may also affect other jobs. Pause and resume jobs individually.";
         return why is null ? caller : throw access.Refuse(change, why);
     }
+
+    private async Task<bool> MayDeleteHistoryAsync(Caller caller, JobId job, Change change, CancellationToken cancel)
+    {
+        if (!caller.IsLimited) return true;
+        if (await IsInTrashOfOthersAsync(caller, job, cancel) && await HasOwnJobAsync(job, cancel))
+            throw access.Refuse(change,
+                $"The history of '{job}' includes a deleted job outside the label scope of '{caller.Name}'. Ask an editor with access to both jobs.");
+        return await RefuseOutsideLabelsAsync(Signed(new JobCommand.RestartTally(job), caller), await FindAnyJobAsync(job, cancel), change, cancel) is null;
+    }
+
+    private async Task<bool> HasOwnJobAsync(JobId job, CancellationToken cancel) =>
+        await FindJobAsync(job, cancel) is not null || await FindDeletedAsync(job, cancel) is not null;
 
     // The partition applies the same rule when it decides. Its reply hides the job, so the audit could not tell a denial from it.
     private async Task<JobReply?> RefuseOutsideLabelsAsync(JobCommand signed, JobView? present, Change change, CancellationToken cancel)

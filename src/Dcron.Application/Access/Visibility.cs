@@ -59,7 +59,7 @@ public static class Visibility
 
     /// <summary>Crontab problems name the files and jobs of every team, and a broken line has no labels to filter by.</summary>
     public static ImmutableArray<NodeView> Sees(this Caller caller, ImmutableArray<NodeView> nodes) =>
-        caller.IsLimited ? [.. nodes.Select(node => node with { Problems = node.Problems.Remove("crontabs") })] : nodes;
+        caller.IsLimited ? [.. nodes.Select(node => node with { Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.Security]) })] : nodes;
 
     // The history goes by names, and a job of this name before it may have been another's.
     private static bool IsOf(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);

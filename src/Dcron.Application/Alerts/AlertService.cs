@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Actors.Alerts;
 using Dcron.Application.Access;
 using Dcron.Core.Alerts;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
@@ -32,7 +33,10 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     /// <returns>The deliveries; where there are none, why.</returns>
     public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> TestAsync(string channel, JobDefinition? job, CancellationToken cancel)
     {
-        var test = new TestAlert(channel, job?.Name.Value ?? "", job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty, job?.Owner ?? Owner.None);
+        var test = new TestAlert(channel, job?.Name.Value ?? "", job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty, job?.Owner ?? Owner.None)
+        {
+            ShortName = job?.Crontab is null ? "" : WatchedNames.ShortOf(job.Name.Value),
+        };
         var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Of(channel)}");
         var made = await access.ChangeAsync(Right.Administer, change, () => keeper.AskAsync(test, cancel), cancel);
         var (tests, since) = (made.Deliveries, clock.GetTimestamp());

@@ -12,7 +12,7 @@ using Dcron.Core.Primitives;
 namespace Dcron.Application.Alerts;
 
 /// <summary>Silences and acknowledgements. A caller who is limited to labels affects only the alerts of their own jobs.</summary>
-public sealed class SilenceService(CallerContext access, IAlertClient alerts)
+public sealed class SilenceService(CallerContext access, IAlertClient alerts, GuardedClient client)
 {
     public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) => (await ShowAsync(access.Demand(Right.See), cancel)).Silences;
 
@@ -27,21 +27,32 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts)
         RefusalException.ThrowIfAny(silence.Problems());
         if (caller.IsLimited && (!silence.Nodes.IsEmpty || silence.Labels.Any(label => caller.Labels.Any(own => own.Name == label.Name && own != label))))
             throw access.Refuse(change, $"You may silence only jobs with the labels {string.Join(", ", caller.Labels)}.");
-        silence = silence with { Labels = [.. silence.Labels.Union(caller.Labels)] };
+        silence = silence with { Labels = [.. silence.Labels.Union(caller.Labels)], Subject = caller.Subject };
 
         var detail = $"{silence.Describe()}; until {Instants.Text(silence.Until)}{(silence.Reason.Length > 0 ? "; " : "")}{silence.Reason}";
+        var full = caller.IsLimited
+            ? $"Your label scope has used its share of the {Silence.MaxActive} silences, or none is left."
+            : $"There are already {Silence.MaxActive} silences.";
         return await access.ChangeAsync(Right.Operate, change with { Command = detail }, async () =>
-            (await AskAsync(caller, new AddSilence(silence), cancel)).Silences.FirstOrDefault() ?? throw new RefusalException(
-                ProblemKind.ClusterRefused, $"There are already {Silence.MaxActive} silences. Delete some, or use one with a wildcard or a label."), cancel);
+            (await AskAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel)).Silences.FirstOrDefault()
+                ?? throw new RefusalException(ProblemKind.ClusterRefused, $"{full} Delete some, or use one with a wildcard or a label."), cancel);
     }
 
-    public Task<Silence> RemoveAsync(string id, CancellationToken cancel)
+    public async Task<Silence> RemoveAsync(string id, CancellationToken cancel)
     {
         var change = new Change("silence.delete", $"silence/{Excerpt.Of(id)}");
         var caller = access.Demand(Right.Operate, change);
-        return access.ChangeAsync(Right.Operate, change, async () =>
-            (await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Of(id)), cancel)).Silences.FirstOrDefault() ?? throw new RefusalException(
-                ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; see 'dcron silence list'."), cancel);
+        var notFound = new RefusalException(
+            ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; see 'dcron silence list'.");
+        var all = caller.IsLimited ? (await alerts.AskAsync(new ShowAlerts([], "", "", Limit: 0), cancel)).Silences : [];
+        if (all.Any(silence => silence.Id == id && !silence.IsWithin(caller.Labels)))
+        {
+            AuditDenial(caller, change);
+            throw notFound;
+        }
+
+        return await access.ChangeAsync(Right.Operate, change, async () =>
+            (await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Of(id)), cancel)).Silences.FirstOrDefault() ?? throw notFound, cancel);
     }
 
     /// <param name="note">Null: remove the acknowledgement.</param>
@@ -52,11 +63,17 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts)
         var thing = isNode ? $"node/{Excerpt.Of(subject)}" : $"job/{subject}";
         var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", thing, note?.Reason);
         var caller = access.Demand(Right.Operate, change);
+        if (caller.IsLimited && isNode) AuditDenial(caller, change);
+        if (caller.IsLimited && (isNode || await client.FindToChangeAsync(JobId.Of(subject), change.Action, cancel) is null)) return [];
         var given = note is null ? null : new Acknowledgement(access.Now, access.Sign(note).By, note.Reason);
         var asked = new AcknowledgeAlerts(caller.Labels, Excerpt.Head(subject, Silence.MaxFilterLength), isNode, given);
         var answer = await access.ChangeAsync(Right.Operate, change, () => AskAsync(caller, asked, cancel), cancel);
         return caller.IsLimited ? [.. answer.Open.Select(AlertService.WithoutOthers)] : answer.Open;
     }
+
+    // The caller is not told that it exists.
+    private void AuditDenial(Caller caller, Change change) =>
+        _ = access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing}, and this is outside that label scope.");
 
     private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) => alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
 

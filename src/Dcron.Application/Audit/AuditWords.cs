@@ -4,6 +4,7 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Audit;
 using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -45,7 +46,9 @@ internal static class AuditWords
         ChannelAnswer { Refusal: [_, ..] why } => entry.Ended(AuditOutcome.Failed, why),
         ChannelAnswer { Changed: false } => Changed(entry, JobChange.None),
         AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
-            entry.Ended(AuditOutcome.Failed, "no alert is firing, or it is outside the caller's scope"),
+            entry.Ended(AuditOutcome.Failed, "no alert is firing"),
+        DeletedOutput deleted => entry.Ended(AuditOutcome.Done, $"executions with output: {deleted.Executions}"),
+        null when entry.Action == "job.delete-output" => entry.Ended(AuditOutcome.Failed, "not found"),
         DrainAnswer drain => Changed(entry, drain.Change),
         TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),

@@ -76,10 +76,12 @@ internal static class NodeChecks
     private static IEnumerable<Finding> Reported(string check, List<NodeView> affected)
     {
         // Each machine has its own files, so one example is not enough.
-        if (check == "crontabs")
+        if (check is "crontabs" or NodeProblems.Security)
         {
+            // Work runs on an exposed node, so it is not unhealthy.
+            var severity = check == NodeProblems.Security ? Severity.Advice : Severity.Warning;
             return from same in NodeProblems.ByProblem(affected.Select(node => (node.Name, (string?)node.Problems[check])))
-                   select new Finding(check, "crontabs-problem", Severity.Warning, $"on {NameList.Some([.. same])}: {same.Key}", "").OfNodes([.. same]);
+                   select new Finding(check, $"{check}-problem", severity, $"on {NameList.Some([.. same])}: {same.Key}", "").OfNodes([.. same]);
         }
 
         if (check == NodeProblems.NameClash)

@@ -7,7 +7,6 @@ using Dcron.Application.Errors;
 using Dcron.Application.Jobs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
@@ -103,30 +102,18 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     public async Task<DkronJob?> ToggleAsync(string name, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.pause", cancel) is not { } view) return null;
-        if (view.Pause is { Rule: null }) await EnableAsync(view.Definition.Name, cancel);
-        else await SendAsync(new JobCommand.Pause(view.Definition.Name, DisabledReason), cancel);
-        return await FindAsync(name, cancel);
+        var job = view.Definition.Name;
+        return await SchedulerUnavailableException.SendOnceAsync(
+            async () =>
+            {
+                await SendAsync(view.Pause is { Rule: null } ? Enable(job) : new JobCommand.Pause(job, DisabledReason), cancel);
+                return await FindAsync(name, cancel);
+            },
+            $"Job '{job}' may or may not have been toggled, so retrying could undo that. Check /v1/jobs/{job} first.");
     }
 
-    private async Task EnableAsync(JobId name, CancellationToken cancel)
-    {
-        // An operator may resume, though that takes two edits here, of the job with its real values.
-        var editor = With(client.As(Role.Editor));
-        MisfirePolicy? own = null;
-        await editor.ChangeAsync(name, job => job with { Misfire = Skipping(own = job.Misfire) }, cancel);
-        try
-        {
-            await SendAsync(new JobCommand.Resume(name), cancel);
-        }
-        finally
-        {
-            // Also where the client has left or the resume is refused: nobody has asked for another policy.
-            await editor.ChangeAsync(name, job => own is not null && job.Misfire == Skipping(own) ? job with { Misfire = own } : job, CancellationToken.None);
-        }
-    }
-
-    // A Dkron job that is enabled makes up for nothing, whatever its policy for outages is: so it has this one while it is resumed.
-    private static MisfirePolicy Skipping(MisfirePolicy policy) => policy with { Policy = CatchUp.Skip };
+    // Dkron catches up on nothing when a job is enabled, whatever its policy for outages is.
+    private static JobCommand.Resume Enable(JobId job) => new(job) { SkipsMissed = true };
 
     /// <summary>Starts it. Null: there is no such job.</summary>
     /// <param name="patience">For how long to wait for its end.</param>
@@ -136,7 +123,9 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         if (await FindToChangeAsync(name, "job.run", cancel) is not { } view) return null;
         // Dkron asks for no overlap policy when somebody runs a job.
         var command = new JobCommand.Run(view.Definition.Name, RunSuffix.Manual()) { By = "Dkron API", Force = view.Definition.Overlap != OverlapPolicy.Allow };
-        var reply = await client.SendAsync(command, cancel);
+        var reply = await SchedulerUnavailableException.SendOnceAsync(
+            () => client.SendAsync(command, cancel),
+            $"Job '{command.Job}' may or may not have started, so retrying could run it twice. Check /v1/jobs/{command.Job}/executions first.");
         if (reply is JobReply.Refused refused) throw new DkronRefusal($"{name} does not run: {refused.Reason}", 404);
         if (reply is not JobReply.RunAccepted run) return null;
         await UntilEndedAsync(run.Execution, patience, cancel);
@@ -218,14 +207,14 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
         else if (!disabled && stored?.Pause is { Rule: null })
         {
-            await SendAsync(new JobCommand.Put(job with { Misfire = Skipping(job.Misfire) }), cancel);
+            // The old definition must not run, so the job is saved first. If enabling it is then refused, so is the whole request.
+            var unreached = await SendAsync(new JobCommand.Put(job), cancel);
             try
             {
-                await SendAsync(new JobCommand.Resume(job.Name), cancel);
+                return [.. unreached.Union(await SendAsync(Enable(job.Name), cancel))];
             }
             catch (RefusalException)
             {
-                // The request is refused as a whole, and the temporary misfire policy must not stay.
                 await SendAsync(new JobCommand.Put(stored.Definition), CancellationToken.None);
                 throw;
             }

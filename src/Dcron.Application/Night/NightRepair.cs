@@ -1,4 +1,5 @@
 using Dcron.Actors.Client;
+using Dcron.Application.Access;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -19,7 +20,7 @@ public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? 
 /// Runs due times again that failed or never ran; the scheduler then lets what was skipped after them go on. A report may be hours old, and two
 /// people may have it open: so each due time is judged anew, and its run is named after the failure that it mends.
 /// </summary>
-public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProvider clock)
+public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProvider clock, CallerContext? access = null)
 {
     private const string NoJob = "the job does not exist";
 
@@ -74,7 +75,10 @@ public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProv
             if (overrides != overrides.OnlyInputs() || overrides.Environment.ContainsValue(SecretNames.Mask))
                 done.Add(new Rerun(due.Place, null, "its last run used overrides; use Run again on that execution's page"));
             else
-                planned.Add(new QueuedRerun(due.Place, due.Place with { Suffix = run.Suffix }, stop => StartAsync(due, run, stop)));
+                planned.Add(new QueuedRerun(due.Place, due.Place with { Suffix = run.Suffix }, stop => StartAsync(due, run, stop))
+                {
+                    Owner = access?.Caller is { IsLimited: true } limited ? limited.Subject : null,
+                });
         }
 
         return (done, planned);

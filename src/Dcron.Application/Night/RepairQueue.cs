@@ -10,7 +10,11 @@ namespace Dcron.Application.Night;
 /// <param name="Place">The due time to rerun.</param>
 /// <param name="Execution">The ID that the rerun gets.</param>
 /// <param name="StartAsync">Checks the due time again and starts it, as the caller who asked. Returns why it did not, or null.</param>
-public sealed record QueuedRerun(ExecutionId Place, ExecutionId Execution, Func<CancellationToken, Task<string?>> StartAsync);
+public sealed record QueuedRerun(ExecutionId Place, ExecutionId Execution, Func<CancellationToken, Task<string?>> StartAsync)
+{
+    /// <summary>The subject of a caller who is limited to labels, and so gets only a share of the queue. Null: the caller is not.</summary>
+    public string? Owner { get; init; }
+}
 
 /// <summary>
 /// Starts the reruns of a workflow one due time after another, oldest first. It belongs to this node, so it outlives the page or request and a
@@ -124,8 +128,11 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
     private Rerun Enqueue(QueuedRerun rerun) =>
         stopped.IsCancellationRequested ? new Rerun(rerun.Place, null, "this node is stopping; try again on another node")
         : queued.Count >= MaxQueued ? new Rerun(rerun.Place, null, $"this node already has {MaxQueued:N0} queued reruns; try again later")
+        : !HasRoomFor(rerun.Owner) ? new Rerun(rerun.Place, null, "you have used your share of this node's queued reruns; try again later")
         : queued.TryAdd(rerun.Place, rerun) ? new Rerun(rerun.Place, rerun.Execution, null) { IsQueued = true }
         : new Rerun(rerun.Place, null, "it is already queued");
+
+    private bool HasRoomFor(string? owner) => owner is null || FairShare.Admits(queued.Values.Count(one => one.Owner == owner), queued.Count, MaxQueued);
 
     private bool IsReady(IReadOnlyList<JobView> workflow, List<QueuedRerun> next)
     {

@@ -30,6 +30,14 @@ public sealed partial class DcronApiClient
     public Task<Response<MarkedResponse>> MarkSucceededAsync(string id, OperationReason reason, CancellationToken cancel = default) =>
         PostAsync<MarkedResponse>(PathOf("executions", id) + "/mark-succeeded", BodyOf(reason), cancel);
 
+    /// <summary>Deletes an execution's recorded output, and its excerpts in alerts.</summary>
+    public Task<Response<OutputDeletedResponse>> DeleteExecutionOutputAsync(string id, CancellationToken cancel = default) =>
+        DeleteAsync<OutputDeletedResponse>(PathOf("executions", id) + "/output", cancel);
+
+    /// <summary>Deletes the recorded output of all of a job's executions, and its excerpts in alerts.</summary>
+    public Task<Response<OutputDeletedResponse>> DeleteJobOutputAsync(string name, CancellationToken cancel = default) =>
+        DeleteAsync<OutputDeletedResponse>(PathOf("jobs", name) + "/output", cancel);
+
     /// <summary>Server-sent events with an <see cref="OutputEvent"/> each. The caller disposes the response.</summary>
     public Task<HttpResponseMessage> OpenOutputAsync(string id, string node, int attempt, string? lastEventId = null, CancellationToken cancel = default) =>
         OpenStreamAsync(PathOf("executions", id) + "/output" + Query.Of(("follow", "true"), ("node", node), ("attempt", $"{attempt}")), lastEventId, cancel);

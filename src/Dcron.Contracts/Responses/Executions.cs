@@ -64,6 +64,10 @@ public sealed record MarkedResponse(
     [Description("The execution that records the mark.")] string ExecutionId,
     [Description("False if it was already marked. It then keeps its first reason.")] bool Changed);
 
+public sealed record OutputDeletedResponse(
+    [Description("How many executions had output.")] int Executions,
+    [Description("Executions that will still record output. Repeat the request when they have ended.")] IReadOnlyList<string> Running);
+
 public sealed record KilledResponse(string ExecutionId, [Description("Nodes with attempts to stop.")] IReadOnlyList<string> Nodes)
 {
     [OmitEmpty, Description("Those of the nodes that are away. The kill takes effect there when they return.")]

@@ -7,6 +7,7 @@ namespace Dcron.Contracts.Responses;
 [JsonSerializable(typeof(ProblemResponse)), JsonSerializable(typeof(JobListResponse)), JsonSerializable(typeof(JobDeletedResponse))]
 [JsonSerializable(typeof(RunStartedResponse)), JsonSerializable(typeof(AppliedResponse)), JsonSerializable(typeof(SchedulePreviewResponse))]
 [JsonSerializable(typeof(JobPreviewResponse)), JsonSerializable(typeof(BackfillPlanResponse)), JsonSerializable(typeof(KilledResponse))]
+[JsonSerializable(typeof(OutputDeletedResponse))]
 [JsonSerializable(typeof(MarkedResponse)), JsonSerializable(typeof(FindingsResponse)), JsonSerializable(typeof(ClockResetResponse))]
 [JsonSerializable(typeof(TimelineResponse)), JsonSerializable(typeof(WhyResponse)), JsonSerializable(typeof(QueueResponse))]
 [JsonSerializable(typeof(NodeWithAttemptsResponse)), JsonSerializable(typeof(NodeDrainedResponse)), JsonSerializable(typeof(NodeUndrainedResponse))]

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.IO.Enumeration;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
@@ -29,6 +30,9 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
 {
     /// <summary>Given when it enters an <see cref="AlertState"/>; later ones sort after it.</summary>
     public string Id { get; init; } = "";
+
+    /// <summary>Of a watched job: its name without the hash, by which filters match it too. Empty if another job has that name.</summary>
+    public string ShortName { get; init; } = "";
 
     /// <summary>Of a recovery: what is over.</summary>
     public ImmutableArray<AlertKind> Was { get; init; } = [];
@@ -95,6 +99,10 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
         var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.Word(),
         _ => Subject,
     };
+
+    /// <param name="pattern">In which <c>*</c> is a wildcard.</param>
+    internal bool IsNamed(string pattern) =>
+        FileSystemName.MatchesSimpleExpression(pattern, Subject) || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
 
     internal bool Has(ImmutableArray<JobLabel> labels) => labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
 

@@ -12,14 +12,22 @@ public sealed record Acknowledgement(DateTimeOffset At, string By, string Reason
 /// <param name="Acknowledgement">Null: remove it.</param>
 public sealed record AcknowledgeAlerts(ImmutableArray<JobLabel> Labels, string Subject, bool IsNode, Acknowledgement? Acknowledgement) : AlertQuestion;
 
-/// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, unless <see cref="Silence.MaxActive"/> is reached.</summary>
-public sealed record AddSilence(Silence Silence) : AlertQuestion;
+/// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, unless there is no room.</summary>
+public sealed record AddSilence(Silence Silence) : AlertQuestion
+{
+    /// <summary>The labels to which the caller is limited. Such a caller gets only a share of <see cref="Silence.MaxActive"/>.</summary>
+    public ImmutableArray<JobLabel> Scope { get; init; } = [];
+}
+
+/// <summary>Removes what alerts have copied from a job's output.</summary>
+/// <param name="Execution">Empty: all of the job's.</param>
+public sealed record DeleteAlertOutput(string Job, string Execution) : AlertQuestion;
 
 /// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, if it existed.</summary>
 /// <param name="Labels">Only a silence that is limited to all of these.</param>
 public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) : AlertQuestion;
 
-/// <summary>The rules for acknowledgements and silences. Each gives the entry to store, and the answer.</summary>
+/// <summary>The rules for acknowledgements, silences and deleted output. Each gives the entry to store, and the answer.</summary>
 public static class AlertControls
 {
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AcknowledgeAlerts asked)
@@ -38,8 +46,28 @@ public static class AlertControls
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AddSilence asked, DateTimeOffset now)
     {
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
-        ImmutableArray<Silence> added = state.Silences.Count - expired.Count < Silence.MaxActive ? [asked.Silence] : [];
+        var active = state.Silences.Values.Except(expired).ToList();
+        // By subject too, because a token can create tokens with further labels.
+        var own = asked.Scope.IsEmpty ? 0 : active.Count(silence => silence.IsWithin(asked.Scope) || silence.Subject == asked.Silence.Subject);
+        ImmutableArray<Silence> added = FairShare.Admits(own, active.Count, Silence.MaxActive) ? [asked.Silence] : [];
         return (new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.Key)] }, new AlertsShown { Silences = added });
+    }
+
+    /// <summary>Pending notifications refer to their alerts by ID, so they change with them.</summary>
+    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, DeleteAlertOutput asked)
+    {
+        var watch = state.Watches.GetValueOrDefault(asked.Job);
+        var entry = new AlertEntry
+        {
+            Alerts = [.. state.Alerts.Values.Where(HasOutput).Select(AlertWords.WithoutOutput)],
+            Watches = watch?.Open.Any(HasOutput) == true
+                ? [watch with { Open = [.. watch.Open.Select(alert => HasOutput(alert) ? AlertWords.WithoutOutput(alert) : alert)] }]
+                : [],
+        };
+        return (entry, new AlertsShown());
+
+        bool HasOutput(Alert alert) =>
+            alert.Job == asked.Job && (asked.Execution.Length == 0 || alert.Execution == asked.Execution) && AlertWords.WithoutOutput(alert) != alert;
     }
 
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, RemoveSilence asked, DateTimeOffset now)

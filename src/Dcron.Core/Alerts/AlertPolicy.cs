@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.IO.Enumeration;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 
@@ -53,7 +52,7 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>Whether the alert's job is one of this channel's.</summary>
     public bool Covers(Alert alert)
     {
-        return (Jobs.IsEmpty || Jobs.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, alert.Subject)))
+        return (Jobs.IsEmpty || Jobs.Any(alert.IsNamed))
             && Labels.All(Has) && !ExceptLabels.Any(Has)
             && (Owners.IsEmpty || Owners.Intersect([alert.Owner.Name, .. EmailsOf(alert.Owner)], StringComparer.OrdinalIgnoreCase).Any());
 

@@ -18,7 +18,11 @@ public sealed record ShowAlerts(ImmutableArray<JobLabel> Labels, string Job, str
 /// <summary>The answer has the deliveries that were made for it, and the channels.</summary>
 /// <param name="Channel">Empty: all.</param>
 /// <param name="Job">Whose labels and owner these are; empty: it is about none.</param>
-public sealed record TestAlert(string Channel, string Job, ImmutableSortedDictionary<string, string> Labels, Owner Owner) : AlertQuestion;
+public sealed record TestAlert(string Channel, string Job, ImmutableSortedDictionary<string, string> Labels, Owner Owner) : AlertQuestion
+{
+    /// <inheritdoc cref="Alert.ShortName"/>
+    public string ShortName { get; init; } = "";
+}
 
 /// <summary>What a node has told by itself while scheduler or store were away, to be shown with all else.</summary>
 public sealed record RecordAlerts(ImmutableArray<Alert> Alerts, ImmutableArray<Delivery> Deliveries) : AlertQuestion;

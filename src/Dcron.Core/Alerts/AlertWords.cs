@@ -94,6 +94,10 @@ public static class AlertWords
         return alert with { Output = LastLines(output, lines), Cause = error is null ? alert.Cause : $"{StoredReason.Display(alert.Cause)}: {error}" };
     }
 
+    /// <summary>Undoes <see cref="WithOutput"/>.</summary>
+    internal static Alert WithoutOutput(Alert alert) =>
+        alert with { Output = "", Cause = alert.Kind == AlertKind.Failed ? alert.Cause.Split(": ")[0] : alert.Cause };
+
     /// <summary>The end of an output, without what is meant for a terminal.</summary>
     public static string LastLines(string output, int lines)
     {

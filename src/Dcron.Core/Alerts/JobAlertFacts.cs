@@ -11,6 +11,9 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 {
     private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(30);
 
+    /// <inheritdoc cref="Alert.ShortName"/>
+    public string ShortName { get; init; } = "";
+
     public bool IsPaused { get; init; }
 
     /// <summary>Null: it is not paused, or somebody meant it to be.</summary>

@@ -219,9 +219,15 @@ public sealed class JobIncidents
         Was = [.. obsolete.Select(alert => alert.Kind)],
         Labels = obsolete[^1].Labels,
         Owner = obsolete[^1].Owner,
+        ShortName = obsolete[^1].ShortName,
         IsClosed = true,
     };
 
-    private Alert About(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution) =>
-        new(kind, job.Name.Value, at, cause) { Labels = job.Definition.Labels, Owner = job.Definition.Owner, Execution = execution?.ToString() ?? "" };
+    private Alert About(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution) => new(kind, job.Name.Value, at, cause)
+    {
+        Labels = job.Definition.Labels,
+        Owner = job.Definition.Owner,
+        ShortName = job.ShortName,
+        Execution = execution?.ToString() ?? "",
+    };
 }

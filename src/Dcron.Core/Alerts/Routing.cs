@@ -65,6 +65,7 @@ public static class Routing
             Id = newId(),
             Labels = test.Labels,
             Owner = test.Owner,
+            ShortName = test.ShortName,
         };
         List<Delivery> tests =
         [

@@ -24,12 +24,15 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
 
     public ImmutableArray<AlertKind> Kinds { get; init; } = [];
 
+    /// <summary>The <see cref="Identity.Caller.Subject"/> of its creator, for their share of all silences.</summary>
+    public string Subject { get; init; } = "";
+
     /// <summary>Its key in <see cref="AlertEntry.Forgotten"/>.</summary>
     internal string Key => "silence/" + Id;
 
     public bool Covers(Alert alert, DateTimeOffset now) =>
         now < Until && (Kinds.IsEmpty || Kinds.Contains(alert.Kind)) && (alert.IsAboutJob
-            ? Nodes.IsEmpty && Matches(Jobs, alert.Subject) && alert.Has(Labels)
+            ? Nodes.IsEmpty && (Jobs.IsEmpty || Jobs.Any(alert.IsNamed) || NamesUpstreamOf(alert)) && alert.Has(Labels)
             : Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject));
 
     /// <summary>Whether it affects only jobs that have all of these labels.</summary>
@@ -55,6 +58,11 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
                 yield return new Problem(field, $"must have at most {MaxFilters} entries, each one line of 1 to {MaxFilterLength} characters");
         }
     }
+
+    // That a dependent job did not run is the same news as the failure that is silenced.
+    private bool NamesUpstreamOf(Alert alert) =>
+        alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream }
+        && StoredReason.UpstreamJobOfCause(alert.Cause) is { } job && Matches(Jobs, job.Value);
 
     private static bool Matches(ImmutableArray<string> patterns, string name) =>
         patterns.IsEmpty || patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));

@@ -15,7 +15,7 @@ public sealed record HistoryLimit(string Setting, long Bytes)
     /// <summary>Replaces evicted output. ASCII, so its length is its size.</summary>
     public string OutputRemoved => $"{RemovedPrefix}{Setting}]\n";
 
-    public static bool IsOutputRemoved(string output) => output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
+    public static bool IsOutputRemoved(string output) => output == OutputNotes.Deleted || output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
 
     public static HistoryLimit InEtcd(long bytes) => new("dcron.history.etcd.max-size", bytes);
 

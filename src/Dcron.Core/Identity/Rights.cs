@@ -30,11 +30,13 @@ public static class Rights
     {
         [Right.See] = new(Role.Viewer, WholeCluster: false, "view jobs, runs, output, events, calendars and nodes"),
         [Right.OwnTokens] = new(Role.Viewer, WholeCluster: false, "create, list and revoke their own tokens"),
-        [Right.SeeAll] = new(Role.Viewer, WholeCluster: true, "view metrics for all jobs"),
-        [Right.Operate] = new(Role.Operator, WholeCluster: false, "run, pause, resume, kill or backfill jobs"),
+        [Right.SeeAll] = new(Role.Viewer, WholeCluster: true, "view metrics, notification channels or deliveries, which cover all jobs"),
+        [Right.Operate] = new(Role.Operator, WholeCluster: false, "run, pause, resume, kill or backfill jobs, or acknowledge or silence alerts"),
         [Right.SeeValues] = new(Role.Editor, WholeCluster: false, "view the values of environment, stdin, headers and bodies"),
-        [Right.Edit] = new(Role.Editor, WholeCluster: false, "create, edit or delete jobs, delete their history, or override a run's arguments or environment"),
+        [Right.Edit] = new(
+            Role.Editor, WholeCluster: false, "create, edit or delete jobs, delete their history or output, or override a run's arguments or environment"),
         [Right.EditAll] = new(Role.Editor, WholeCluster: true, "change calendars or pause all jobs"),
-        [Right.Administer] = new(Role.Administrator, WholeCluster: true, "manage nodes and other users' tokens, or read the node and audit logs"),
+        [Right.Administer] = new(
+            Role.Administrator, WholeCluster: true, "manage nodes, channels, backups and other users' tokens, or read the node and audit logs"),
     }.ToFrozenDictionary();
 }

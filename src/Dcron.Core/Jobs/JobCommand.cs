@@ -49,7 +49,11 @@ public abstract record JobCommand(JobId Job)
         public bool OnlyExtends { get; init; }
     }
 
-    public sealed record Resume(JobId Job) : JobCommand(Job);
+    public sealed record Resume(JobId Job) : JobCommand(Job)
+    {
+        /// <summary>The due times of the pause are skipped, whatever the misfire policy says.</summary>
+        public bool SkipsMissed { get; init; }
+    }
 
     /// <summary>Run now. The client makes the suffix, so that a repeated request is the same run.</summary>
     public sealed record Run(JobId Job, string Suffix) : JobCommand(Job)

@@ -12,18 +12,21 @@ public static class NodeProblems
     /// <summary>The key of <c>NameClashes</c>.</summary>
     public const string NameClash = "names";
 
+    /// <summary>The key of <see cref="NodeProfile.Exposure"/>.</summary>
+    public const string Security = "security";
+
     // Not a line break, which Shorten removes, and not a semicolon, which problems contain.
     private const string Separator = " | ";
 
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
 
     /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the remedy.</param>
-    /// <param name="reload">See <see cref="NodeProfile.ReloadProblem"/>.</param>
-    public static ImmutableSortedDictionary<string, string> Of(string? shim, string? reload, string? crontabs = null)
+    public static ImmutableSortedDictionary<string, string> Of(string? shim, NodeProfile? profile, string? crontabs = null)
     {
         var problems = shim is null ? None : None.Add("shim", Shorten(shim));
         if (crontabs is not null) problems = problems.Add("crontabs", Shorten(crontabs));
-        return reload is null ? problems : problems.Add("reload", Shorten(reload));
+        if (profile?.Exposure is { } exposure) problems = problems.Add(Security, Shorten(exposure));
+        return profile?.ReloadProblem is { } reload ? problems.Add("reload", Shorten(reload)) : problems;
     }
 
     /// <summary>As many whole problems as fit, and the number of the others.</summary>

@@ -9,4 +9,7 @@ public sealed record NodeProfile(long Revision, ImmutableSortedDictionary<string
 {
     /// <summary>Why the node's last reload failed, or which settings still need a restart; null: all of it is in effect.</summary>
     public string? ReloadProblem { get; init; }
+
+    /// <summary>What other users of the node's machine can read or run, as from <see cref="NodeProblems.Join"/>; null: nothing.</summary>
+    public string? Exposure { get; init; }
 }

@@ -54,6 +54,12 @@ public static class NodeRoles
 
     public static bool KnowsChanges(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ChangesKnown.Key}={ChangesKnown.Value}");
 
+    /// <summary>A scheduler node with this role knows the commands that release 0.4.0 has added.</summary>
+    public static readonly KeyValuePair<string, string> Release4 = new("commands-4", "on");
+
+    public static bool IsOlderScheduler(IReadOnlySet<string> encoded) =>
+        encoded.Contains(Scheduler) && !encoded.Contains($"{SettingPrefix}{Release4.Key}={Release4.Value}");
+
     /// <summary>A scheduler node that says so reads compressed journal entries and packed history, and lets them be written.</summary>
     public static readonly KeyValuePair<string, string> NewFormats = new("formats-2", "on");
 

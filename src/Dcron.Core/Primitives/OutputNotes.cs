@@ -8,9 +8,10 @@ public static class OutputNotes
     public const string NotCopied = "[not copied to ";
     public const string NotMasked = "[the secret '";
     public const string Removed = "[output removed: the history reached ";
+    public const string Deleted = "[output deleted]\n";
     public const string Cut = "[... ";
 
-    private static readonly string[] Prefixes = [NotMailed, MailPending, NotCopied, NotMasked, Removed, Cut];
+    private static readonly string[] Prefixes = [NotMailed, MailPending, NotCopied, NotMasked, Removed, Deleted.TrimEnd(), Cut];
 
     public static bool IsNote(string line) => Array.Exists(Prefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal));
 }

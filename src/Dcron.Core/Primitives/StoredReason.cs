@@ -89,6 +89,9 @@ public static class StoredReason
     internal static string WithoutDependencyPrefix(string reason) => IsDependency(reason) ? reason[DependencyPrefix.Length..] : reason;
 
     /// <summary>The upstream job that a dependency skip names as its root cause, if any.</summary>
+    internal static JobId? UpstreamJobOfCause(string withoutPrefix) => UpstreamJob(DependencyPrefix + withoutPrefix);
+
+    /// <inheritdoc cref="UpstreamJobOfCause"/>
     internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
 
     /// <summary>Somebody ran one branch of a workflow, so a job that joins several branches had nothing to wait for.</summary>

@@ -19,7 +19,7 @@ public static partial class JobDecisions
             JobCommand.Delete { Expected: { } expected } when expected != JobVersion.Of(state) => decision.Answer(new JobReply.Changed(command.Job, JobVersion.Of(state))),
             JobCommand.Delete => Delete(decision),
             JobCommand.Pause x => Pauses.Pause(decision, x),
-            JobCommand.Resume => Pauses.Resume(decision),
+            JobCommand.Resume x => Pauses.Resume(decision, x.SkipsMissed),
             JobCommand.Run x => Run(decision, x, x.InPlaceOf?.Due ?? JobState.WholeSecond(context.Now)),
             JobCommand.MarkSucceeded x => MarkSucceeded(decision, x),
             JobCommand.Backfill x => Backfills.Begin(decision, x),

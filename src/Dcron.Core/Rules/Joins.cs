@@ -45,13 +45,13 @@ public static class Joins
     internal static void Plan(Decision decision, string cause)
     {
         if (decision.Job.Pause is not null || decision.Job.FollowerInbox.Joins.IsEmpty) return;
-        SettleReady(decision, cause, heardBefore: decision.Now - MisfirePolicy.Threshold, expected: false);
+        SettleReady(decision, decision.Job.Definition.Misfire, cause, heardBefore: decision.Now - MisfirePolicy.Threshold, expected: false);
         foreach (var join in Ready(decision.Job, decision.Now)) Start(decision, join);
     }
 
     /// <summary>What became ready during a pause is a misfire: the job's policy says what of it still runs.</summary>
-    internal static void SettlePause(Decision decision, string cause) =>
-        SettleReady(decision, cause, heardBefore: DateTimeOffset.MaxValue, expected: true);
+    internal static void SettlePause(Decision decision, MisfirePolicy misfire, string cause) =>
+        SettleReady(decision, misfire, cause, heardBefore: DateTimeOffset.MaxValue, expected: true);
 
     /// <summary>Skips all that still waits: its parents, or the job, are not what they were.</summary>
     internal static void SkipAll(Decision decision, string reason)
@@ -188,12 +188,11 @@ public static class Joins
             Planning.Planned(job, decision.Now, id, Trigger.After, chosen, decision.Now) with { InPlaceOf = inPlaceOf, Overrides = inputs };
     }
 
-    private static void SettleReady(Decision decision, string cause, DateTimeOffset heardBefore, bool expected)
+    private static void SettleReady(Decision decision, MisfirePolicy misfire, string cause, DateTimeOffset heardBefore, bool expected)
     {
         var job = decision.Job;
         var late = Ready(job, decision.Now).Where(join => join.ReadyAt < heardBefore).ToList();
         if (late.Count == 0) return;
-        var misfire = job.Definition.Misfire;
         var within = late.Where(join => join.ReadyAt >= decision.Now - misfire.Window);
         HashSet<Join> runs = misfire.Policy switch
         {

@@ -20,6 +20,13 @@ public static class Misfires
         return SettleThrough(decision, JobState.WholeSecond(decision.Now), cause, unintended: false, _ => true);
     }
 
+    /// <summary>Skips every due time of a pause that has just ended.</summary>
+    internal static void SkipPause(Decision decision, string reason)
+    {
+        if (!decision.Job.Revoking) Rollbacks.Settle(decision);
+        Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), reason, unintended: false);
+    }
+
     private static bool SettleThrough(
         Decision decision, DateTimeOffset last, string cause, bool unintended, Func<DateTimeOffset, bool> isMisfire)
     {

@@ -43,7 +43,7 @@ public static class Pauses
         Stop(decision, paused);
     }
 
-    internal static Decision Resume(Decision decision)
+    internal static Decision Resume(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
         if (job.Pause is null) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
@@ -54,7 +54,7 @@ public static class Pauses
             return decision.Answer(new JobReply.Refused(why));
         }
 
-        Continue(decision);
+        Continue(decision, skipsMissed);
         return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
@@ -100,12 +100,15 @@ public static class Pauses
         JobDecisions.Revoke(decision, o => o.StopsWithPause, "the job was paused");
     }
 
-    private static void Continue(Decision decision)
+    private static void Continue(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
         decision.Emit(new JobEvent.Resumed(job.Name, decision.Now));
         var cause = $"the job was paused from {Instants.Text(job.Pause!.At)}";
-        Joins.SettlePause(decision, cause);
+        var policy = skipsMissed ? job.Definition.Misfire with { Policy = CatchUp.Skip } : job.Definition.Misfire;
+        Joins.SettlePause(decision, policy, cause);
+        // While a revocation is pending, planning waits. It would then apply the job's own policy.
+        if (skipsMissed) Misfires.SkipPause(decision, Misfires.Reason(policy, cause));
         if (decision.Job.Revoking || Misfires.SettlePause(decision, cause)) Planning.Plan(decision, cause);
     }
 }

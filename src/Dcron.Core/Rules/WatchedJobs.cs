@@ -36,6 +36,8 @@ public static class WatchedJobs
         var why = (command, present) switch
         {
             (JobCommand.Put { Saved: not null }, _) => null,
+            (JobCommand.Put { Definition.Crontab: { } removed, Restores: not null }, null) =>
+                $"job '{command.Job}' returns only with its line in {removed.File}; 'dcron job list --deleted' shows its schedule and command",
             (JobCommand.Put { Definition.Crontab: { } copied }, null) =>
                 $"job '{command.Job}' has the field 'crontab' ({copied}), which only a node sets; add the line to a watched crontab instead",
             (JobCommand.Put, null) when job?.Definition.Crontab is not null =>

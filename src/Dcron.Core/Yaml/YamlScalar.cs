@@ -18,7 +18,7 @@ internal static partial class YamlScalar
         var text = scalar.Value;
         var tag = scalar.Tag.IsEmpty ? "" : scalar.Tag.Value;
         if (tag is TextTag or "!" || (tag.Length == 0 && scalar.Style is not (ScalarStyle.Plain or ScalarStyle.Any))) json.WriteStringValue(text);
-        else if (tag.Length > 0) throw Wrong(scalar, $"the tag {tag} is not supported; remove it");
+        else if (tag.Length > 0) throw Wrong(scalar, "this tag is not supported; quote a value that starts with !");
         else if (StaysAsWritten(text, place)) json.WriteStringValue(text);
         else WritePlain(json, scalar, text);
     }
@@ -54,7 +54,7 @@ internal static partial class YamlScalar
     private static void WriteFraction(Utf8JsonWriter json, ScalarEvent scalar, string text)
     {
         var number = double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
-        if (!double.IsFinite(number)) throw Wrong(scalar, $"the number {text} is too large");
+        if (!double.IsFinite(number)) throw Wrong(scalar, "the number is too large; quote it if it is a string");
         json.WriteNumberValue(number);
     }
 

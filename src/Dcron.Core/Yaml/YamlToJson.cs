@@ -56,7 +56,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         if (begin is AnchorAlias alias)
         {
             if (!anchors.TryGetValue(alias.Value, out var events))
-                throw Wrong(alias, $"the alias *{alias.Value} does not refer to a complete, previously defined anchor");
+                throw Wrong(alias, "the alias does not refer to a complete, previously defined anchor; quote a value that starts with *");
             var copy = new Source(Replay(events), IsCopy: true);
             Write(json, copy.Next(), copy, depth, place);
         }
@@ -76,7 +76,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     {
         if (depth > MaxDepth) throw Wrong(begin, "the nesting is too deep");
         CountCopy(begin, source);
-        if (begin is NodeEvent { Tag.IsEmpty: false } tagged and not ScalarEvent) throw Wrong(begin, $"the tag {tagged.Tag.Value} is not supported; remove it");
+        if (begin is NodeEvent { Tag.IsEmpty: false } and not ScalarEvent) throw Wrong(begin, "this tag is not supported; remove it");
         switch (begin)
         {
             case ScalarEvent scalar:

@@ -33,8 +33,10 @@ internal static class ReloadHosting
         if (ConfigReload.RunnerSections.Any(HasChanged)) actors.Runners.Set(RunnerSettings.Read(next.Hocon));
         if (HasChanged(ConfigReload.Limits)) actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
         var (agreed, published) = (ConfigReload.AgreedOf(next), actors.Profile.Value);
-        if (!next.Tags.SequenceEqual(before.Tags) || !agreed.SequenceEqual(ConfigReload.AgreedOf(before)) || next.ReloadProblem != published?.ReloadProblem)
-            actors.Profile.Set(new NodeProfile((published?.Revision ?? 0) + 1, next.Tags, agreed) { ReloadProblem = next.ReloadProblem });
+        var exposure = Exposure.Of(next, Environment.IsPrivilegedProcess).ToList() is { Count: > 0 } found ? NodeProblems.Join(found) : null;
+        var isSame = next.Tags.SequenceEqual(before.Tags) && agreed.SequenceEqual(ConfigReload.AgreedOf(before));
+        if (!isSame || (next.ReloadProblem, exposure) != (published?.ReloadProblem, published?.Exposure))
+            actors.Profile.Set(new NodeProfile((published?.Revision ?? 0) + 1, next.Tags, agreed) { ReloadProblem = next.ReloadProblem, Exposure = exposure });
 
         bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsIn(path, section));
     }

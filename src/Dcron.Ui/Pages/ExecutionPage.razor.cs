@@ -51,6 +51,9 @@ public sealed partial class ExecutionPage
     [Inject]
     private IDialogService Dialogs { get; set; } = null!;
 
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
     [Parameter]
     public string Name { get; set; } = "";
 
@@ -131,6 +134,8 @@ public sealed partial class ExecutionPage
     private string AttemptAddress(AttemptId attempt) => $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
 
     private Task KillAsync() => Dialogs.ShowAsync<KillDialog>("Kill execution", new DialogParameters<KillDialog> { { d => d.Execution, run!.Id } });
+
+    private Task DeleteOutputAsync() => DeleteOutputDialog.ShowAsync(Dialogs, Navigation, run!.Id.Job, run.Id);
 
     private Task RunAgainAsync() => Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog>
     {

@@ -57,10 +57,12 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         await FinishedAsync();
         await SettledAsync(executor);
 
-        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(0, "bye", 3, 0)), await AskAsync(service, 0, wait: true));
+        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(1, "ye", 3, 0)), await AskAsync(service, 1, wait: true));
+        // A new reader gets the history's copy, which may have been deleted.
+        Assert.Equal(OutputRead.Nothing, await AskAsync(service, 0, wait: true));
         Clock.Advance(TimeSpan.FromSeconds(30));
         await SettledAsync(service);
-        Assert.Equal(OutputRead.Nothing, await AskAsync(service, 0, wait: true));
+        Assert.Equal(OutputRead.Nothing, await AskAsync(service, 1, wait: true));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class NodeProblemsSpec
     [Fact]
     public void A_cause_is_one_short_line_without_control_characters()
     {
-        var cause = NodeProblems.Of(shim: null, reload: "a\n\e[2J" + new string('x', 5000))["reload"];
+        var cause = NodeProblems.Of(shim: null, profile: null, crontabs: "a\n\e[2J" + new string('x', 5000))["crontabs"];
 
         Assert.Matches(@"\Aa  \[2Jx+\.\.\.\z", cause);
         Assert.Equal(NodeProblems.MaxLength, cause.Length);
@@ -29,12 +29,12 @@ public sealed class NodeProblemsSpec
     public void In_a_large_list_every_affected_node_keeps_its_problem_but_only_the_first_keep_the_cause()
     {
         var healthy = new NodeView("n", "127.0.0.1:4053", [], NodeRoles.TagsOf([]), "up", null, null, null, null);
-        var affected = healthy with { Problems = NodeProblems.Of(shim: null, reload: "bad") };
+        var affected = healthy with { Problems = NodeProblems.Of(shim: "bad", profile: null) };
 
         var listed = NodeProblems.LimitCauses([.. Enumerable.Repeat(healthy, 100), .. Enumerable.Repeat(affected, 100)]);
 
         Assert.Equal(
             [(null, 100), ("bad", NodeProblems.MaxCauses), ("", 100 - NodeProblems.MaxCauses)],
-            listed.GroupBy(node => node.Problems.GetValueOrDefault("reload")).Select(group => (group.Key, group.Count())));
+            listed.GroupBy(node => node.Problems.GetValueOrDefault("shim")).Select(group => (group.Key, group.Count())));
     }
 }

@@ -50,6 +50,15 @@ public sealed class DeletedJobsSpec
     }
 
     [Fact]
+    public void A_team_that_fills_the_trash_loses_its_own_jobs()
+    {
+        deleted.Add(Job("payroll", 0, team: "b"));
+        for (var i = 1; i < 100; i++) deleted.Add(Job($"j{i}", i, DeletedJobs.MaxBytes / 10));
+
+        Assert.Equal([true, false, true], new[] { "payroll", "j1", "j99" }.Select(name => deleted.Find(JobId.Of(name), Noon) is not null));
+    }
+
+    [Fact]
     public void Keeps_the_entry_of_another_team_through_any_number_of_deletions_and_a_snapshot()
     {
         deleted.Add(Job("shared", 0, team: "b"));

@@ -70,6 +70,9 @@ internal static partial class Samples
         ("alk", new AcknowledgeAlerts([new JobLabel("team", "web")], "node-1", true, new Acknowledgement(At, "ada", "looking"))),
         ("alk.removed", new AcknowledgeAlerts([], "backup", false, null)),
         ("sia", new AddSilence(Silenced)),
+        ("sia.limited", new AddSilence(Silenced with { Subject = "token:1" }) { Scope = [new JobLabel("team", "web")] }),
+        ("ado", new DeleteAlertOutput("backup", "backup.20261124T120000Z")),
+        ("alt.watched", new TestAlert("", "backup-fz57zas674ka", Alerted.Labels, Alerted.Owner) { ShortName = "backup" }),
         ("sir", new RemoveSilence([new JobLabel("team", "web")], Silenced.Id)),
         ("vj.alerts", View with
         {

@@ -26,6 +26,10 @@ internal static partial class Samples
         ("crt", new JobCommand.RestartTally(Backup)),
         ("crc", new JobCommand.ResetClock(Backup)),
         ("hde", new DeleteHistory(Backup)),
+        ("hdo", new DeleteOutput(Backup, ExecutionId.Scheduled(Backup, Noon), "cursor")),
+        ("hdo.all", new DeleteOutput(Backup, null, null)),
+        ("hod", new OutputDeleted(3, "cursor")),
+        ("hod.last", new OutputDeleted(0, null)),
         ("hdd", new HistoryDeleted(Backup)),
     ];
 }

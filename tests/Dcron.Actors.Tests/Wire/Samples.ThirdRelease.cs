@@ -76,7 +76,7 @@ internal static partial class Samples
         ("pr.reloaded", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CouldAdopt = true, Profile = Reloaded }),
         ("vn.adoption", Stranger with { CouldAdopt = true }),
         ("nrl.rejected", new MemberReloaded(Process, Reloaded with { ReloadProblem = "bad" })),
-        ("vn.problems", Stranger with { Problems = NodeProblems.Of(shim: null, reload: "bad") }),
+        ("vn.problems", Stranger with { Problems = NodeProblems.None.Add("reload", "bad") }),
         ("ctr", new CrontabReport(3, Process, 7, 8, At, Unreported)
         {
             Declaration = new CrontabDeclaration("web1", [new DeclaredLine(Plain with { Crontab = Line }, Noon)]),

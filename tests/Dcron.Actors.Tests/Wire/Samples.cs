@@ -289,6 +289,7 @@ internal static partial class Samples
         ("cd", new JobCommand.Delete(Backup)),
         ("ch", new JobCommand.Pause(Backup, "on holiday")),
         ("cr", new JobCommand.Resume(Backup)),
+        ("cr.skipping", new JobCommand.Resume(Backup) { SkipsMissed = true }),
         ("cx", new JobCommand.Run(Backup, "m4f1d09ab")),
         ("cx.forced", new JobCommand.Run(Backup, "k00ff") { Force = true, Overrides = Overrides }),
         ("ck", new JobCommand.Kill(Manual, "killed by ada: it hangs")),

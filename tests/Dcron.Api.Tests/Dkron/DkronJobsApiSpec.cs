@@ -194,7 +194,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
 
         Assert.Equal((200, true, "/v1/jobs/backup/toggle"), (off.Status, off.Json.GetProperty("disabled").GetBoolean(), off.Headers.Location!.ToString()));
         Assert.False(on.Json.GetProperty("disabled").GetBoolean());
-        Assert.Equal(MisfirePolicy.Default, Stored("backup").Misfire);
+        Assert.True(Client.Commands.ToArray() is [JobCommand.Put, JobCommand.Pause, JobCommand.Resume { SkipsMissed: true }]);
     }
 
     [Fact]
@@ -217,9 +217,26 @@ public sealed class DkronJobsApiSpec : DkronSpec
         Client.Commands.Clear();
         await CreateAsync(Minimal);
 
-        var before = Client.Commands.TakeWhile(c => c is not JobCommand.Resume).OfType<JobCommand.Put>().Last();
-        Assert.Equal(CatchUp.Skip, before.Definition.Misfire.Policy);
-        Assert.Equal(MisfirePolicy.Default, Stored("backup").Misfire);
+        Assert.True(Client.Commands.Last() is JobCommand.Resume { SkipsMissed: true });
+        Assert.All(Client.Commands.OfType<JobCommand.Put>(), put => Assert.Equal(MisfirePolicy.Default, put.Definition.Misfire));
+    }
+
+    [Theory]
+    [InlineData("/v1/jobs/backup/run", null)]
+    [InlineData("/v1/jobs/backup", null)]
+    [InlineData("/v1/jobs/backup/toggle", null)]
+    [InlineData("/api/jobs/backup/run", null)]
+    [InlineData("/api/ops", """{"line": "dcron run backup"}""")]
+    public async Task Invites_no_retry_of_a_request_that_could_act_twice(string path, string? body)
+    {
+        await CreateAsync(Minimal);
+        Client.Overtake = _ => throw new SchedulerUnavailableException("No scheduler responded. It is safe to retry.");
+
+        var answer = await Host.SendAsync(HttpMethod.Post, path, body);
+
+        Assert.Equal((503, null), (answer.Status, answer.Headers.RetryAfter));
+        Assert.Contains("may or may not have", answer.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("is safe", answer.Text, StringComparison.Ordinal);
     }
 
     [Fact]

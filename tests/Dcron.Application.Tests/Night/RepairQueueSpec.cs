@@ -81,6 +81,19 @@ public sealed class RepairQueueSpec
     }
 
     [Fact]
+    public async Task No_team_can_fill_the_queue()
+    {
+        var first = PastNight.Id("head", 1);
+        var places = Enumerable.Range(0, RepairQueue.MaxQueued + 2).Select(i => first with { Due = first.Due.AddSeconds(i) });
+        var reruns = places.Select(place => new QueuedRerun(place, place, _ => Task.FromResult<string?>(null)) { Owner = "a" }).ToList();
+
+        var ofOne = await night.Queue.SubmitAsync(reruns[..^1], default);
+        var ofAnother = await night.Queue.SubmitAsync([reruns[^1] with { Owner = "b" }], default);
+
+        Assert.Equal((RepairQueue.MaxQueued / 2, true), (ofOne.Count(one => one.IsQueued), Assert.Single(ofAnother).IsQueued));
+    }
+
+    [Fact]
     public async Task A_stopping_node_queues_nothing()
     {
         night.Queue.Dispose();

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
 using static Dcron.Core.Tests.Alerts.AlertStory;
 
@@ -104,6 +106,46 @@ public sealed class SilencesSpec
         Assert.Empty(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 9)), story.Now).Answer.Silences);
         story.Store(AlertControls.Decide(story.Play(".").State, new AddSilence(For(story, minutes: 9)), story.Now).Entry);
         Assert.Equal("s", Assert.Single(story.State.Whole.Silences).Id);
+    }
+
+    [Fact]
+    public void No_team_can_take_all_silences()
+    {
+        var story = new AlertStory();
+
+        Assert.Equal([50, 25, 25], new[] { "a", "b", null }.Select(Fill).ToList());
+
+        int Fill(string? team) => Enumerable.Range(0, Silence.MaxActive).Count(i =>
+        {
+            // Each by a token of its own.
+            ImmutableArray<JobLabel> scope = team is null ? [] : [new("team", team)];
+            var silence = For(story, minutes: 9) with { Id = $"{team}{i}", Subject = $"{team}{i}", Labels = scope };
+            var (entry, answer) = AlertControls.Decide(story.State, new AddSilence(silence) { Scope = scope }, story.Now);
+            story.Store(entry);
+            return !answer.Silences.IsEmpty;
+        });
+    }
+
+    [Theory]
+    [InlineData("backup", true)]
+    [InlineData("backup-fz57zas674ka", true)]
+    [InlineData("back", false)]
+    public void Silences_and_channels_match_a_watched_job_with_or_without_its_hash(string name, bool matches)
+    {
+        var failed = new Alert(AlertKind.Failed, "backup-fz57zas674ka", Story.Noon, "") { ShortName = "backup" };
+
+        Assert.Equal(matches, (For(new AlertStory(), minutes: 1) with { Jobs = [name] }).Covers(failed, Story.Noon));
+        Assert.Equal(matches, (Channel("c") with { Jobs = [name] }).Covers(failed));
+    }
+
+    [Theory]
+    [InlineData("'j' failed", true)]
+    [InlineData("'k' failed", false)]
+    public void A_silence_covers_the_skips_that_its_job_causes(string cause, bool covers)
+    {
+        var skipped = new Alert(AlertKind.Skipped, "dependent", Story.Noon, cause) { Reason = MissReason.Upstream };
+
+        Assert.Equal(covers, For(new AlertStory(), minutes: 1).Covers(skipped, Story.Noon));
     }
 
     private static Silence For(AlertStory story, int minutes) => new("s", story.Now, story.Now.AddMinutes(minutes), "", "") { Jobs = ["j"] };

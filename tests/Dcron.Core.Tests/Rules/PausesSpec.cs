@@ -24,6 +24,22 @@ public sealed class PausesSpec
         Assert.Equal(new Pause(Story.Noon.AddSeconds(5), "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) }, story.Job.Pause);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_resume_can_skip_what_was_missed_without_changing_the_policy(bool isDisarmed)
+    {
+        var story = Story.Of(EveryTen with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
+        story.At(5).Pause();
+        if (isDisarmed) story.DisarmsAll();
+
+        story.At(125).Ask(new JobCommand.Resume(J) { SkipsMissed = true });
+        story.DisarmsAll();
+
+        Assert.Equal([130.0, 140], story.Plan().OpenDues);
+        Assert.Equal((CatchUp.All, 1), (story.Job.Definition.Misfire.Policy, story.Job.Revision));
+    }
+
     [Fact]
     public void Ends_by_itself_at_its_time_and_settles_what_was_due_by_the_policy()
     {

@@ -157,6 +157,13 @@ internal sealed partial class FakeClient : IDcronClient
         return true;
     });
 
+    public Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) => Answer(() =>
+    {
+        var found = Executions.Values.Where(run => run.Id.Job == job && run.Id == (execution ?? run.Id)).ToList();
+        foreach (var run in found) Executions[run.Id] = run with { Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.Deleted })] };
+        return found.Count > 0 || (execution is null && jobs.ContainsKey(job)) ? new DeletedOutput(found.Count, []) : null;
+    });
+
     /// <summary>What the attempts write; one that is not in it has written nothing.</summary>
     public ConcurrentDictionary<AttemptId, Channel<OutputPart>> Outputs { get; } = new();
 

@@ -40,6 +40,22 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Deleted_output_stays_deleted_when_its_record_arrives_again()
+    {
+        var (other, all) = (Attempt(Noon, JobId.Of("other")), Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output: "hunter2")).ToArray());
+        await WriteAsync([other, .. all]);
+
+        var one = await OutputDeletion.StepAsync(store, new(Backup, all[0].Id.Execution, null), Cancel);
+        var first = await OutputDeletion.StepAsync(store, new(Backup, null, null), Cancel);
+        var last = await OutputDeletion.StepAsync(store, new(Backup, null, first.Next), Cancel);
+        await WriteAsync(all);
+
+        Assert.Equal((1, 29, null), (one.Executions, first.Executions + last.Executions, last.Next));
+        foreach (var record in all.Select(written => written with { Output = OutputNotes.Deleted }).Append(other))
+            Assert.Equal(record, Assert.Single((await store.FindAsync(record.Id.Execution, Cancel))!.Attempts));
+    }
+
+    [Fact]
     public async Task Keeps_when_a_node_was_chosen_and_what_a_run_by_hand_was_asked_for_with_also_in_lists()
     {
         var overrides = new RunOverrides(System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "größer\0"), ["--full", ""]);

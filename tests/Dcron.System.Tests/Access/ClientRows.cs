@@ -62,6 +62,7 @@ internal static class ClientRows
         Row(Operators, c => c.LiftPauseAsync(PauseRule.IdOf(Web), None)),
         Row(OperatorsOfAll, c => c.LiftPauseAsync(PauseRule.IdOf(new JobLabel("team", "db")), None)),
         Row(Editors, (c, run) => c.SendAsync(new JobCommand.RestartTally(run.Job), None), IsFound),
+        Row(Editors, (c, run) => c.DeleteOutputAsync(run.Job, run, None), (deleted, _) => deleted is not null),
         Row(Editors, (c, run) => c.DeleteHistoryAsync(run.Job, None), (deleted, _) => deleted),
         Row(Editors, (c, run) => c.SendAsync(new JobCommand.Put(OfWeb(run.Job)), None), (reply, _) => reply is JobReply.Accepted),
         Row(Editors, (c, run) => c.SendAsync(new JobCommand.Put(OfWeb(Deleted(run.Job))), None), (reply, _) => reply is JobReply.Accepted),

@@ -165,6 +165,8 @@ internal static class RouteRows
         new(Editors, "PATCH /v1/jobs", DkronJob),
         new(Editors, "PUT /v1/jobs/{job}", DkronJob),
         new(Editors, "POST /v1/restore"),
+        new(Editors, "DELETE /api/executions/{id}/output"),
+        new(Editors, "DELETE /api/jobs/{name}/output"),
         new(Editors, "DELETE /v1/jobs/{job}/executions"),
         new(Editors, "DELETE /v1/jobs/{job}"),
 

@@ -65,6 +65,19 @@ public sealed class TeamsSpec(AskingCluster cluster)
     }
 
     [Fact]
+    public async Task Acknowledging_the_job_of_another_team_is_denied()
+    {
+        await cluster.DoAsync("PUT /api/jobs/theirs", AskingCluster.Document("theirs", "theirs"));
+        var token = await cluster.TokenAsync("stranger", Role.Operator, "strangers");
+
+        await cluster.SendAsync(token, "POST /api/alerts/acknowledge", """{"job": "theirs", "reason": "mine"}""");
+
+        await Until.SeenAsync("it is audited", () => cluster.DoAsync("GET /api/audit?who=stranger&action=alert.acknowledge"), page =>
+            page.GetProperty("items").EnumerateArray().Select(entry => entry.GetProperty("outcome").GetString()).SequenceEqual(["Denied"]));
+        Assert.Contains("deliveries", (await cluster.SendAsync(token, "GET /api/alerts/deliveries")).Json.GetProperty("detail").GetString());
+    }
+
+    [Fact]
     public async Task A_pause_records_whether_an_administrator_set_it()
     {
         var (token, client) = (await cluster.TokenAsync("pauser", Role.Operator, "halted"), Client);

@@ -205,7 +205,7 @@ internal sealed partial class GatewayActor : UntypedActor
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
             CouldAdopt = pulse is { CouldAdopt: true },
             Adoptable = pulse?.Adoptable ?? 0,
-            Problems = NodeProblems.Of(pulse?.ShimProblem, pulse?.Profile?.ReloadProblem, pulse?.CrontabProblem),
+            Problems = NodeProblems.Of(pulse?.ShimProblem, pulse?.Profile, pulse?.CrontabProblem),
             Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
                 + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; use the same value on all nodes",
         };

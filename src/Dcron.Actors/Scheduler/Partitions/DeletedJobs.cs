@@ -7,12 +7,14 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>
 /// The deleted jobs of a partition that can be brought back: the latest for each name and set of labels, so that one team's deletion does not
 /// replace another's. Apart from the jobs, so that nothing which looks at all of those meets them. They follow from the events and are kept in
-/// snapshots; beyond a number of bytes the oldest are dropped.
+/// snapshots; beyond a number of bytes, the oldest of the label that uses most are dropped.
 /// </summary>
 /// <param name="kept">For how long; it holds also for those that were deleted under another setting.</param>
 internal sealed class DeletedJobs(TimeSpan kept)
 {
     public const int MaxBytes = 16 * 1024 * 1024;
+
+    private const int Slack = MaxBytes / 20;
 
     // All entries of a name travel in one message.
     private const int MaxPredecessors = 8;
@@ -41,7 +43,8 @@ internal sealed class DeletedJobs(TimeSpan kept)
         bytes += job.Bytes;
         // The newest predecessor gives way, so that repeated deletions cannot push out the entry of the name's previous owner.
         while (entries.Count > MaxPredecessors + 1 || entries.Skip(1).Sum(one => one.Bytes) > MaxPredecessorBytes) Remove((entries[1].At, job.Name));
-        while (bytes > MaxBytes || job.At - oldest.Min.At > kept) Remove(oldest.Min);
+        while (job.At - oldest.Min.At > kept) Remove(oldest.Min);
+        if (bytes > MaxBytes) MakeRoom();
     }
 
     public DeletedJob? Find(JobId job, DateTimeOffset now) => jobs.TryGetValue(job, out var entries) ? Combine(entries, now) : null;
@@ -65,6 +68,22 @@ internal sealed class DeletedJobs(TimeSpan kept)
     /// <summary>One entry for each deletion, oldest first: a release that keeps one for each name ends up with the latest.</summary>
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) =>
         [.. oldest.Select(key => jobs[key.Name].First(one => one.At == key.At)).Where(job => !IsOver(job, now))];
+
+    // It frees more than is needed, because it has to read the labels of every entry.
+    private void MakeRoom()
+    {
+        var entries = oldest.Select(key => jobs[key.Name].First(one => one.At == key.At)).Select(job => (Job: job, Labels: job.ReadLabels())).ToList();
+        foreach (var (job, _) in LargestShare(entries).Concat(entries).TakeWhile(_ => bytes > MaxBytes - Slack)) Remove((job.At, job.Name));
+    }
+
+    // Narrows the entries down while a label, or having none, accounts for more than half of them. A team is one of its jobs' labels.
+    private static List<(DeletedJob Job, HashSet<JobLabel> Labels)> LargestShare(List<(DeletedJob Job, HashSet<JobLabel> Labels)> entries)
+    {
+        var total = entries.Sum(entry => entry.Job.Bytes);
+        var shares = entries.SelectMany(entry => entry.Labels.DefaultIfEmpty(), (entry, label) => (entry, label)).GroupBy(one => one.label, one => one.entry);
+        var largest = shares.Where(share => share.Count() < entries.Count).MaxBy(share => share.Sum(entry => entry.Job.Bytes))?.ToList();
+        return largest?.Sum(entry => entry.Job.Bytes) > Math.Max(total / 2, Slack) ? LargestShare(largest) : entries;
+    }
 
     private DeletedJob? Combine(IEnumerable<DeletedJob> entries, DateTimeOffset now) =>
         entries.Where(one => !IsOver(one, now)).ToImmutableArray() is [var latest, .. var earlier] ? latest with { Predecessors = earlier } : null;
