@@ -7,6 +7,7 @@ using Dcron.Cli.Bulk;
 using Dcron.Cli.Calendars;
 using Dcron.Cli.Changes;
 using Dcron.Cli.Channels;
+using Dcron.Cli.Check;
 using Dcron.Cli.Cluster;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Completion;
@@ -84,6 +85,7 @@ internal static class CommandLine
             ChangeCommands.Build(options),
             CalendarCommands.Build(options),
             CrontabCommands.Build(options),
+            CheckVerb.Build(options),
             ExportVerb.Build(options),
             ImportVerb.Build(options),
             ExecutionCommands.Build(options),

@@ -1,4 +1,5 @@
 using Dcron.Cli.Output;
+using Dcron.Core.Work;
 
 namespace Dcron.Cli;
 
@@ -6,6 +7,7 @@ internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
+        if (ProxyRules.NoProxyOf(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
         using var terminal = Terminal.OfProcess();
         return await CommandLine.RunAsync(args, terminal);
     }

@@ -52,7 +52,7 @@ public sealed class CommandLineSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (404, """{"title":"No such job"}"""));
 
-        var run = await CliRun.OfAsync(["--endpoint", server.Url, .. call.Split(' ')]);
+        var run = await server.RunAsync(call.Split(' '));
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains($"/api/jobs/{job}", Assert.Single(server.Requests).ToString());

@@ -25,7 +25,7 @@ public sealed class ContextEndpointsSpec : IDisposable
         var run = await RunAsync("job", "run", "a", "--force");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Equal(("POST /dcron/api/jobs/a/run", """{"force":true}"""), Assert.Single(server.Requests));
+        Assert.Equal(("POST /dcron/api/jobs/a/run", """{"force":true}"""), Assert.Single(server.Requests, sent => sent.Body != ""));
         Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
         Assert.Contains($"{dead} {server.Url}/dcron", (await RunAsync("context", "list")).Out);
     }

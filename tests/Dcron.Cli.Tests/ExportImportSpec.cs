@@ -21,7 +21,7 @@ public sealed class ExportImportSpec
             var run = await CliRun.OfAsync(["import", file]);
 
             Assert.Equal(2, run.ExitCode);
-            Assert.Contains("is not valid UTF-8; in windows-1252, line 1 reads", run.Error, StringComparison.Ordinal);
+            Assert.Contains("is not valid UTF-8; in windows-1252, line 1, column", run.Error, StringComparison.Ordinal);
         }
         finally
         {

@@ -3,7 +3,7 @@ namespace Dcron.Cli.Tests;
 public sealed class RestoreCommandSpec
 {
     private const string Deleted = """
-        {"items":[{"name":"old","deletedAt":"2026-11-01T00:00:00Z","keptUntil":"2026-11-08T00:00:00Z","definition":{"schedule":"@daily"}},
+        {"items":[{"name":"old","deletedAt":"2026-11-01T00:00:00Z","keptUntil":"2026-11-08T00:00:00Z","definition":{"name":"old","schedule":"@daily"}},
                   {"name":"new","deletedAt":"2026-11-07T00:00:00Z","keptUntil":"2026-11-14T00:00:00Z","definition":{"after":{"jobs":["a"]}}}],"next":null}
         """;
 
@@ -18,6 +18,15 @@ public sealed class RestoreCommandSpec
         Assert.Equal((0, "restored a, paused\nrestored b, paused\n"), (named.ExitCode, named.Out));
         Assert.Equal((0, "restored new, paused\n"), (since.ExitCode, since.Out));
         Assert.Equal(["POST /api/jobs/a/restore", "POST /api/jobs/b/restore", "POST /api/jobs/new/restore"], server.Requests.Select(r => r.Request).Where(r => r.StartsWith("POST", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_job_that_is_not_found_is_looked_for_in_the_trash()
+    {
+        await using var server = await FakeServer.StartAsync(request =>
+            request == "GET /api/jobs/old" ? (404, """{"detail":"Job 'old' does not exist."}""") : (200, Deleted));
+
+        Assert.Contains("It is in the trash.", (await server.RunAsync("job", "show", "old")).Error, StringComparison.Ordinal);
     }
 
     [Fact]

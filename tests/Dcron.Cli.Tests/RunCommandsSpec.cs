@@ -49,9 +49,9 @@ public sealed class RunCommandsSpec
     }
 
     [Theory]
-    [InlineData("job run backup --input day", "--input 'day' must have the form NAME=VALUE")]
-    [InlineData("job run backup --input-file pin", "--input-file 'pin' must have the form NAME=FILE")]
-    [InlineData("job run backup --input-file pin=no-such-file", "no-such-file does not exist")]
+    [InlineData("job run backup --input day", "--input must have the form NAME=VALUE")]
+    [InlineData("job run backup --input-file pin", "--input-file must have the form NAME=FILE")]
+    [InlineData("job run backup --input-file pin=no-such-file", "The file for input pin does not exist")]
     public async Task Starts_nothing_where_an_option_is_wrong(string call, string told)
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
@@ -81,7 +81,7 @@ public sealed class RunCommandsSpec
         var run = await server.RunAsync("job", "run", "backup", "--env", "A");
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Contains("'A' must have the form NAME=VALUE", run.Error);
+        Assert.Contains("--env must have the form NAME=VALUE", run.Error);
         Assert.Empty(server.Requests);
     }
 

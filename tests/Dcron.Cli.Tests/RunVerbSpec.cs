@@ -39,7 +39,7 @@ public sealed class RunVerbSpec
     [InlineData("run backup -dry-run", "Unexpected argument '-dry-run'")]
     [InlineData("run backup other", "Unexpected argument 'other'")]
     [InlineData("run backup other -- x", "Unexpected argument 'other'")]
-    [InlineData("run backup --env A=b C=d", "Unexpected argument 'C=d'")]
+    [InlineData("run backup --env A=b C=d", "Unexpected argument 'C=...'")]
     [InlineData("run backup --key --dry-run", "Option '--key' requires a value")]
     [InlineData("run backup --dry-run=maybe", "--help")]
     [InlineData("run", "--help")]

@@ -14,6 +14,9 @@ internal sealed class FakeServer : IAsyncDisposable
 {
     private readonly WebApplication app;
 
+    // The words of the present call that it has not looked up yet.
+    private HashSet<string> names = [];
+
     private FakeServer(WebApplication app) => this.app = app;
 
     public string Url => this.app.Urls.First();
@@ -38,6 +41,12 @@ internal sealed class FakeServer : IAsyncDisposable
         server.app.Run(async http =>
         {
             var request = $"{http.Request.Method} {http.Request.Path}{http.Request.QueryString}";
+            if (server.IsNameLookup(request))
+            {
+                await http.Response.WriteAsJsonAsync(new { });
+                return;
+            }
+
             using var reader = new StreamReader(http.Request.Body);
             server.Requests.Enqueue((request, await reader.ReadToEndAsync()));
             server.Headers = http.Request.Headers.ToDictionary(header => header.Key, header => header.Value.ToString());
@@ -52,9 +61,16 @@ internal sealed class FakeServer : IAsyncDisposable
         return server;
     }
 
-    public Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, endpointVariable: Url);
+    public Task<CliRun> RunAsync(params string[] args) => RunAsync("", args);
 
-    public Task<CliRun> RunAsync(string input, string[] args, Func<Terminal, Terminal>? change = null) => CliRun.OfAsync(args, input, Url, change);
+    public Task<CliRun> RunAsync(string input, string[] args, Func<Terminal, Terminal>? change = null)
+    {
+        names = args is ["job", "create", ..] ? [] : [.. args];
+        return CliRun.OfAsync(args, input, Url, change);
+    }
 
     public ValueTask DisposeAsync() => this.app.DisposeAsync();
+
+    // A command first asks whether each job has the very name that was typed. Here it always has, and the question is not recorded.
+    private bool IsNameLookup(string request) => request.Split('/') is ["GET ", .., "api", "jobs", var name] && names.Remove(name);
 }

@@ -41,7 +41,7 @@ internal static class AlertCommands
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 100) throw Failure.WrongCall($"--limit must be from 1 to 100, not {wanted}.");
-                var answer = await session.Api.ListAlertsAsync(parsed.GetValue(job), wanted, cancel);
+                var answer = await session.Api.ListAlertsAsync(await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel), wanted, cancel);
                 var grid = new Grid("At", "Alert", "Told", "Cause") { EndsWithReason = true };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
@@ -72,7 +72,8 @@ internal static class AlertCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), parsed.GetValue(job), cancel);
+                var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
+                var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), name, cancel);
                 PrintDeliveries(session, answer);
                 if (parsed.GetValue(channel) is null && parsed.GetValue(job) is null) await NoteUntestedAsync(session, answer, cancel);
                 var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{Receiver(one)}: {one.Detail}");

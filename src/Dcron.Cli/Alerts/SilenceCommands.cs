@@ -28,6 +28,7 @@ internal static class SilenceCommands
             {
                 var (jobName, nodeName, removes) = (parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(remove));
                 if (jobName is null == nodeName is null) throw Failure.WrongCall("Specify either a job name or --node NAME.");
+                jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
                 var answer = await (removes
                     ? session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
                     : session.Api.AcknowledgeAlertsAsync(jobName, nodeName, reason.Read(parsed, session.Terminal), cancel));

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using Dcron.Contracts.Client;
+using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Alerts;
 
@@ -7,13 +8,15 @@ namespace Dcron.Cli.Alerts;
 internal static class UnmatchedFilters
 {
     /// <param name="labels">Each as <c>name=value</c>.</param>
-    public static async Task<List<string>> OfJobsAsync(DcronApiClient api, IEnumerable<string> names, IEnumerable<string> labels, CancellationToken cancel)
+    public static async Task<List<string>> OfJobsAsync(DcronApiClient api, IEnumerable<string> jobs, IEnumerable<string> labels, CancellationToken cancel)
     {
         List<string> unmatched = [];
-        foreach (var pattern in names)
+        foreach (var pattern in jobs)
         {
             var candidates = api.ListJobsAsync(new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length)), cancel: cancel);
-            if (!await candidates.AnyAsync(job => FileSystemName.MatchesSimpleExpression(pattern, job.Value.Name), cancel)) unmatched.Add($"job '{pattern}'");
+            var names = candidates.Select(job => new JobOutline(job.Json))
+                .SelectMany(job => job.Crontab is null ? [job.Name] : new[] { job.Name, WatchedNames.ShortOf(job.Name) });
+            if (!await names.AnyAsync(name => FileSystemName.MatchesSimpleExpression(pattern, name), cancel)) unmatched.Add($"job '{pattern}'");
         }
 
         foreach (var label in labels)

@@ -28,20 +28,21 @@ internal static class AuditVerb
             job, thing, who, action, outcome, from, to, export, limit,
         };
 
-        Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
+        async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
         {
             var (most, format, name) = (parsed.GetValue(limit), parsed.GetValue(export), parsed.GetValue(job));
             if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
             if (format is not null && (most is not null || !session.ForPeople)) throw Failure.WrongCall("--export cannot be used with --limit or --output.");
             if (name is not null && parsed.GetValue(thing) is not null) throw Failure.WrongCall("Specify --job or --thing, not both.");
+            name = await JobName.ResolveFilterAsync(name, session, cancel);
             var filter = new AuditFilter(
                 parsed.GetValue(who), parsed.GetValue(action), parsed.GetValue(outcome), TimeText.Of(parsed, from, session.Terminal),
                 TimeText.Of(parsed, to, session.Terminal), name is null ? parsed.GetValue(thing) : $"job/{name}");
-            if (format is not null) return ExportAsync(session, filter, format, cancel);
             var entries = name?.Trim('.') is { Length: > 0 } && filter == new AuditFilter(Thing: filter.Thing)
                 ? session.Api.ListJobAuditAsync(name, most ?? DefaultLimit, cancel)
                 : session.Api.ListAuditAsync(filter, most ?? DefaultLimit, cancel);
-            return session.PrintListAsync(entries, entry => entry.Id, () => PrintAsync(session.Terminal, entries));
+            if (format is not null) await ExportAsync(session, filter, format, cancel);
+            else await session.PrintListAsync(entries, entry => entry.Id, () => PrintAsync(session.Terminal, entries));
         }
     }
 

@@ -136,12 +136,17 @@ internal static class ChangeCommands
     private static Verb Of(string action, string description, string example, GlobalOptions options, Body read)
     {
         var flow = new ChangeFlow();
-        return flow.AddTo(new Verb(action, description, $"dcron change {action} {example}", options, (parsed, session, cancel) =>
+        return flow.AddTo(new Verb(action, description, $"dcron change {action} {example}", options, async (parsed, session, cancel) =>
         {
             var body = read(parsed, session.Terminal);
             body["action"] = action;
             body["by"] ??= session.Terminal.Account;
-            return flow.MakeAsync(body, parsed, session, cancel);
+            if (body["jobs"] is JsonArray named)
+            {
+                for (var i = 0; i < named.Count; i++) named[i] = await JobName.ResolveFilterAsync((string?)named[i], session, cancel);
+            }
+
+            await flow.MakeAsync(body, parsed, session, cancel);
         }));
     }
 }

@@ -38,7 +38,7 @@ internal static class ChannelSet
                 List<(ChannelField Field, string Value)> given =
                 [
                     .. (parsed.GetValue(pairs) ?? []).Select(Pair),
-                    .. PairOptions.Read(parsed, fromFile).Select(pair => (FieldOf(pair.Key), InputFile.ReadText(pair.Value, terminal).TrimEnd('\r', '\n'))),
+                    .. PairOptions.Read(parsed, fromFile).Select(pair => Read(terminal, FieldOf(pair.Key), pair.Value)),
                     .. (parsed.GetValue(ask) ?? []).Select(FieldOf).Select(field => (field, Ask(terminal, field))),
                 ];
                 var before = (await session.Api.ListChannelsAsync(cancel)).Select(item => item.Value).FirstOrDefault(one => one.Name == channel);
@@ -66,9 +66,17 @@ internal static class ChannelSet
         $"Unknown key{(ChannelRules.IsName(key.Replace('.', '-')) ? $" '{key}'" : "")}. "
         + $"Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}.");
 
-    private static string Ask(Terminal terminal, ChannelField field) => terminal.CanAsk
-        ? HiddenLine.Ask(terminal, $"{field.Key}:").Trim()
-        : throw Failure.WrongCall($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
+    // An empty value would remove the setting, which only KEY= may do.
+    private static (ChannelField, string) Read(Terminal terminal, ChannelField field, string file) =>
+        (field, InputFile.ReadCredential(file, $"The file for {field.Key}", terminal));
+
+    private static string Ask(Terminal terminal, ChannelField field)
+    {
+        if (!terminal.CanAsk) throw Failure.WrongCall($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
+        return HiddenLine.Ask(terminal, $"{field.Key}:").Trim() is { Length: > 0 } value
+            ? value
+            : throw Failure.WrongCall($"Nothing was entered for {field.Key}. To remove the setting, pass {field.Key}=.");
+    }
 
     private static ImmutableSortedDictionary<string, string> SettingsOf(ChannelResponse? stored)
     {

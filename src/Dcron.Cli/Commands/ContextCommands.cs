@@ -115,11 +115,11 @@ internal static class ContextCommands
 
     private static string TokenIn(string file, Terminal terminal)
     {
-        var token = InputFile.ReadText(file, terminal).Trim();
+        var token = InputFile.ReadCredential(file, "The token file", terminal).Trim();
         if (ServerTrust.IsOfDcron(token)) ServerTrust.FingerprintIn(token);
         return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
             ? token
-            : throw Failure.WrongCall($"{InputFile.NameOf(file)} must contain only a token.");
+            : throw Failure.WrongCall("The token file must contain only a token.");
     }
 
     private static void Print(Session session, ContextFile file, string name, string said) =>

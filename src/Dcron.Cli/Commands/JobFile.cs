@@ -23,7 +23,7 @@ internal static class JobFile
         return [.. documents.Select(d => new Document(documents.Count == 1 ? name : $"{name}, document {d.Number}", d.Json))];
     }
 
-    private static bool IsJson(string text, string name) => Path.GetExtension(name).ToLowerInvariant() switch
+    public static bool IsJson(string text, string name) => Path.GetExtension(name).ToLowerInvariant() switch
     {
         ".json" => true,
         ".yaml" or ".yml" => false,
@@ -42,7 +42,8 @@ internal static class JobFile
         catch (JsonException e)
         {
             var message = e.Message.Split(" LineNumber:")[0].TrimEnd('.');
-            throw Failure.WrongCall($"{name} is not valid JSON: line {e.LineNumber + 1}, column {e.BytePositionInLine + 1}: {message}.");
+            var line = (int?)e.LineNumber + 1;
+            throw new Failure(ExitCode.WrongCall, $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.", []) { Line = line };
         }
     }
 
@@ -54,7 +55,7 @@ internal static class JobFile
         }
         catch (UnreadableYamlException e)
         {
-            throw Failure.WrongCall($"{name} is not valid YAML: {e.Message}.");
+            throw new Failure(ExitCode.WrongCall, $"{name} is not valid YAML: {e.Message}.", []) { Line = e.Line };
         }
     }
 

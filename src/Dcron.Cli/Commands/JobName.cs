@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
+using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Commands;
 
@@ -10,6 +11,8 @@ internal static class JobName
 {
     // A suggestion is not worth a long wait for the error.
     private static readonly TimeSpan SuggestionTimeout = TimeSpan.FromSeconds(3);
+
+    private const int MaxListed = 20;
 
     private interface IJobArgument;
 
@@ -25,13 +28,49 @@ internal static class JobName
             ? job.Value
             : throw Failure.WrongCall($"'{name}' is not a valid job name. A name must be {JobId.WhyNot(name)}.");
 
-    /// <summary>If the failure reports one of the command's jobs as not found, an existing job with a similar name. Otherwise null.</summary>
-    public static async Task<string?> FindSimilarAsync(Failure failure, ParseResult parsed, Session session, CancellationToken cancel)
+    /// <summary>The name itself, unless no job has it and it is the name of one watched job without its hash.</summary>
+    /// <exception cref="Failure">It is no valid name, or several watched jobs have it.</exception>
+    public static async Task<string> ResolveAsync(string name, Session session, CancellationToken cancel)
+    {
+        try
+        {
+            await session.Api.GetJobAsync(Checked(name), cancel);
+            return name;
+        }
+        catch (Failure failure) when (failure.Status is not null)
+        {
+            // The command's own request reports any other refusal.
+            if (failure.Status != 404) return name;
+        }
+
+        var found = await session.Api.ListJobsAsync(new JobFilter(Search: name), cancel: cancel).Select(job => new JobOutline(job.Json))
+            .Where(job => job.Crontab is not null && WatchedNames.ShortOf(job.Name) == name).ToListAsync(cancel);
+        return found.Count <= 1 ? found.FirstOrDefault()?.Name ?? name : throw Failure.Refused(
+            $"Several crontab lines are named '{name}'. Use the full name:",
+            [.. found.Take(MaxListed).Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Some([.. job.Crontab.Nodes])})")]);
+    }
+
+    /// <summary>Without duplicates. Nothing is sent unless every name is valid.</summary>
+    public static async Task<List<string>> ResolveAllAsync(IEnumerable<string> names, Session session, CancellationToken cancel)
+    {
+        var resolved = new List<string>();
+        foreach (var name in names.Select(Checked).ToList()) resolved.Add(await ResolveAsync(name, session, cancel));
+        return [.. resolved.Distinct(StringComparer.Ordinal)];
+    }
+
+    /// <summary>For a filter, which may be absent, and is checked by the server.</summary>
+    public static async Task<string?> ResolveFilterAsync(string? name, Session session, CancellationToken cancel) =>
+        JobId.TryOf(name, out _) ? await ResolveAsync(name, session, cancel) : name;
+
+    /// <summary>If the failure reports one of the command's jobs as not found, where it is or which one may be meant. Otherwise null.</summary>
+    public static async Task<string?> FindHintAsync(Failure failure, ParseResult parsed, Session session, CancellationToken cancel)
     {
         var missing = parsed.CommandResult.Children.OfType<ArgumentResult>().Where(result => result.Argument is IJobArgument)
             .SelectMany(result => result.Tokens).Select(token => token.Value)
             .FirstOrDefault(name => failure.Status == 404 && failure.Message.Contains($"'{name}'", StringComparison.Ordinal));
-        return missing is null ? null : await FindSimilarAsync(missing, session, cancel);
+        if (missing is null) return null;
+        if (await IsInTrashAsync(missing, session, cancel)) return "It is in the trash. Run 'dcron job list --deleted' to see its schedule and command.";
+        return await FindSimilarAsync(missing, session, cancel) is { } similar ? $"Did you mean '{similar}'?" : null;
     }
 
     /// <summary>Says on standard error if there is no such job. For filters, where that is not an error.</summary>
@@ -65,6 +104,21 @@ internal static class JobName
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {
             return null;
+        }
+    }
+
+    private static async Task<bool> IsInTrashAsync(string name, Session session, CancellationToken cancel)
+    {
+        using var timeout = new CancellationTokenSource(SuggestionTimeout, session.Terminal.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
+        try
+        {
+            return await session.Api.ListDeletedJobsAsync(either.Token).Select(job => new JobOutline(job.Value.Definition))
+                .AnyAsync(job => job.Name == name || (job.Crontab is not null && WatchedNames.ShortOf(job.Name) == name), either.Token);
+        }
+        catch (Exception e) when (e is Failure or OperationCanceledException)
+        {
+            return false;
         }
     }
 

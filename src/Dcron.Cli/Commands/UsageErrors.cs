@@ -30,10 +30,10 @@ internal static class UsageErrors
         foreach (var (option, value) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
         {
             if (option.Type == TokenType.Option && value.Type == TokenType.Argument && value.Value.StartsWith("--", StringComparison.Ordinal))
-                throw Of(parsed, $"Option '{option.Value}' requires a value, but is followed by '{value.Value}'");
+                throw Of(parsed, $"Option '{option.Value}' requires a value, but is followed by '{WithoutValue(value.Value)}'");
         }
 
-        if (BeforeDashes(parsed, argument).FirstOrDefault() is { } stray) throw Of(parsed, $"Unexpected argument '{stray}'. {hint}");
+        if (BeforeDashes(parsed, argument).FirstOrDefault() is { } stray) throw Of(parsed, $"Unexpected argument '{WithoutValue(stray)}'. {hint}");
     }
 
     private static string Describe(ParseResult parsed)
@@ -43,13 +43,14 @@ internal static class UsageErrors
         if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) is { } unknown)
         {
             var hint = SimilarCommand(parsed, unknown) is { } similar ? $"Did you mean '{similar}'?" : $"Available commands: {available}";
-            return $"Unknown command '{unknown}' for '{PathOf(parsed)}'. {hint}";
+            return $"Unknown command '{WithoutValue(unknown)}' for '{PathOf(parsed)}'. {hint}";
         }
 
         if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0) return $"'{PathOf(parsed)}' requires a command: {available}";
         return parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first)
             ? UnknownOption(parsed, first)
-            : string.Join(' ', parsed.Errors.Select(Reword).Distinct());
+            : parsed.UnmatchedTokens.Aggregate(
+                string.Join(' ', parsed.Errors.Select(Reword).Distinct()), (text, token) => text.Replace($"'{token}'", $"'{WithoutValue(token)}'"));
     }
 
     private static string Reword(ParseError error)
@@ -92,7 +93,7 @@ internal static class UsageErrors
     {
         var known = parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(option => option.Recursive));
         var similar = Typos.Closest(typed.Split('=')[0].TrimStart('-'), [.. known.Select(option => option.Name.TrimStart('-'))]);
-        return $"Unknown option '{typed}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
+        return $"Unknown option '{WithoutValue(typed)}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
     }
 
     // The parser takes an unknown option for an argument, so 'job delete a --dry-run' would delete a. A job may be named '-backup', though.
@@ -111,6 +112,9 @@ internal static class UsageErrors
 
         return null;
     }
+
+    // A misplaced word may be a credential, as in --url=URL or a bare URL. Errors end up in the logs of CI systems.
+    private static string WithoutValue(string word) => word.IndexOfAny(['=', ':']) is >= 0 and var at && at < word.Length - 1 ? word[..(at + 1)] + "..." : word;
 
     private static bool LooksLikeOption(string word) => word is ['-', '-', _, ..] or ['-', >= 'A'];
 

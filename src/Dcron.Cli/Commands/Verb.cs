@@ -25,8 +25,8 @@ internal sealed class Verb : Command
             }
             catch (Failure failure) when (failure.Status == 404)
             {
-                if (await JobName.FindSimilarAsync(failure, parsed, session, cancel) is not { } similar) throw;
-                throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, $"Did you mean '{similar}'?"]) { Status = failure.Status };
+                if (await JobName.FindHintAsync(failure, parsed, session, cancel) is not { } hint) throw;
+                throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint]) { Status = failure.Status };
             }
         });
     }

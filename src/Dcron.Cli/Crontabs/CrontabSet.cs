@@ -127,7 +127,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
         {
             var name = Path.GetFileName(entry);
             if (Directory.Exists(entry)) skipped.Add((entry, "cron does not read subdirectories"));
-            else if (!CrontabReader.IsCronFileName(name)) skipped.Add((entry, "cron reads only files whose names consist of letters, digits, '_' and '-'"));
+            else if (!CrontabReader.IsCronFileName(name)) skipped.Add((entry, CrontabReader.IgnoredName));
             else ReadFile(entry, source?.OfFile(name), options, () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
         }
     }

@@ -25,7 +25,7 @@ internal static class EventsCommands
             {
                 var most = parsed.GetValue(count) ?? int.MaxValue;
                 if (most < 1) throw Failure.WrongCall($"--count must be at least 1, not {most}.");
-                await FollowAsync(session, parsed.GetValue(type), parsed.GetValue(job), most, cancel);
+                await FollowAsync(session, parsed.GetValue(type), await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel), most, cancel);
             })
         { type, job, count };
     }

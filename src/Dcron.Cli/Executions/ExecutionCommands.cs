@@ -10,8 +10,9 @@ namespace Dcron.Cli.Executions;
 internal static class ExecutionCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
-        "execution", "Lists, inspects, kills or marks executions.",
-        ExecutionList.Build(options), Show(options), Output(options), ExecutionKill.Build(options), ExecutionMark.Build(options));
+        "execution", "Lists, inspects, kills or marks executions, and deletes their output.",
+        ExecutionList.Build(options), Show(options), Output(options), ExecutionKill.Build(options), ExecutionMark.Build(options),
+        OutputDeletion.Build(options));
 
     private static Verb Show(GlobalOptions options)
     {

@@ -33,7 +33,8 @@ internal static class ExecutionKill
                         var answer = await session.Api.KillExecutionAsync(wanted, why, cancel);
                         session.Say(answer, answer.Value.ExecutionId, Said(answer.Value));
                         break;
-                    case (null, { Length: > 0 } name):
+                    case (null, { Length: > 0 } typed):
+                        var name = await JobName.ResolveAsync(typed, session, cancel);
                         var open = await UnfinishedAsync(session, name, _ => true, cancel);
                         if (open.Count > 0) consent.Get(parsed, session.Terminal, $"Kill {Count(open.Count)} of {name}?", named: false);
                         await KillAllAsync(session, name, open, why, "unfinished", cancel);
@@ -58,7 +59,7 @@ internal static class ExecutionKill
             options,
             async (parsed, session, cancel) =>
             {
-                var (job, now) = (JobName.Checked(parsed.GetRequiredValue(name)), session.Terminal.Clock.GetUtcNow());
+                var (job, now) = (await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), session.Terminal.Clock.GetUtcNow());
                 var active = await UnfinishedAsync(session, job, execution => IsActive(execution, now), cancel);
                 // A mistyped name must not look like a job with nothing to kill.
                 if (active.Count == 0) await session.Api.GetJobAsync(job, cancel);

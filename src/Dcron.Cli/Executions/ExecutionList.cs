@@ -29,8 +29,9 @@ internal static class ExecutionList
             {
                 var most = parsed.GetValue(limit);
                 if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
+                var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var filter = new ExecutionFilter(
-                    parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
+                    name, parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
                     TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal), parsed.GetValue(outcome));
                 var isEmpty = true;
                 var executions = session.Api.ListExecutionsAsync(filter, most, cancel).Select(execution =>
@@ -42,7 +43,7 @@ internal static class ExecutionList
                     executions = session.NoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
                 // Checked last, because a deleted job keeps its history.
-                if (isEmpty && JobId.TryOf(parsed.GetValue(job) ?? "", out var named)) await JobName.NoteIfMissingAsync(named.Value, session, cancel);
+                if (isEmpty && JobId.TryOf(name, out var named)) await JobName.NoteIfMissingAsync(named.Value, session, cancel);
             })
         { job, node, state, outcome, trigger, from, to, limit };
     }

@@ -43,7 +43,7 @@ internal static class LogsVerb
                     return;
                 }
 
-                var job = JobName.Checked(wanted);
+                var job = await JobName.ResolveAsync(wanted, session, cancel);
                 var (found, waiting) = await FindAsync(session, job, from, cancel);
                 if (found.Count == 0 && waiting is not null)
                     session.Terminal.Note($"{waiting.Id} has not started yet. "

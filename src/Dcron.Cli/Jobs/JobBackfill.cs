@@ -31,10 +31,10 @@ internal static class JobBackfill
             options,
             async (parsed, session, cancel) =>
             {
-                var job = JobName.Checked(parsed.GetRequiredValue(name));
                 var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
                 var dry = parsed.GetValue(dryRun);
                 Check(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
+                var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 if (dry)
                 {
                     var plan = await session.Api.PlanBackfillAsync(job, begin!, end!, parsed.GetValue(parallel), cancel);

@@ -18,7 +18,7 @@ internal static class JobDelete
             async (parsed, session, cancel) =>
             {
                 // A name that can be none must not be found after others were deleted.
-                var all = parsed.GetRequiredValue(names).Distinct(StringComparer.Ordinal).Select(JobName.Checked).ToList();
+                var all = await JobName.ResolveAllAsync(parsed.GetRequiredValue(names), session, cancel);
                 consent.Get(parsed, session.Terminal, $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?");
                 foreach (var name in all)
                 {

@@ -25,7 +25,7 @@ internal static class JobEdit
 
     private static async Task EditAsync(Session session, string name, CancellationToken cancel)
     {
-        var job = await session.Api.GetJobAsync(JobName.Checked(name), cancel);
+        var job = await session.Api.GetJobAsync(await JobName.ResolveAsync(name, session, cancel), cancel);
         if (JobList.Source(new JobOutline(job.Json)) is { Length: > 0 } source)
             throw Failure.Refused($"Job '{name}' is defined by {source}. Edit that line instead.", []);
 

@@ -24,7 +24,8 @@ internal static class JobHistory
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted < 1) throw Failure.WrongCall($"--limit must be at least 1, not {wanted}.");
-                var executions = session.Api.ListJobExecutionsAsync(JobName.Checked(parsed.GetRequiredValue(name)), wanted, HasBegun, cancel);
+                var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
+                var executions = session.Api.ListJobExecutionsAsync(job, wanted, HasBegun, cancel);
                 if (TimeText.InstantOf(parsed, since, session.Terminal) is { } from)
                     executions = session.NoteIfEmpty(executions.TakeWhile(item => item.Value.Due >= from), "No executions were due since that time.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));

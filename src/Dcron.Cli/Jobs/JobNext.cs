@@ -24,7 +24,7 @@ internal static class JobNext
             {
                 var wanted = parsed.GetValue(count);
                 if (wanted is < 1 or > Max) throw Failure.WrongCall($"--count must be from 1 to {Max}, not {wanted}.");
-                var named = JobName.Checked(parsed.GetRequiredValue(name));
+                var named = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var job = await session.Api.GetJobAsync(named, cancel);
                 var outline = new JobOutline(job.Json);
                 if (outline.After is not null)

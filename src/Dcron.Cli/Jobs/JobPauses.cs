@@ -22,9 +22,10 @@ internal static class JobPauses
             options,
             async (parsed, session, cancel) =>
             {
+                var request = pause.Read(parsed, session.Terminal);
                 if (Labelled(parsed, names, label)?.ToString() is { } pair)
                 {
-                    var answer = await session.Api.PauseLabelAsync(pair, pause.Read(parsed, session.Terminal), cancel);
+                    var answer = await session.Api.PauseLabelAsync(pair, request, cancel);
                     Say(session, answer, pair, $"paused all jobs with label {pair}");
                     var hint = $" The pause applies to jobs that get it later. If it is mistyped, run 'dcron job resume --label {pair}'.";
                     await NoteMatchesAsync(session, pair, hint, cancel);
@@ -33,8 +34,8 @@ internal static class JobPauses
 
                 await EachAsync(
                     parsed, names, session,
-                    name => session.Api.PauseJobAsync(name, pause.Read(parsed, session.Terminal), cancel),
-                    (_, name) => $"paused {name}");
+                    name => session.Api.PauseJobAsync(name, request, cancel),
+                    (_, name) => $"paused {name}", cancel);
             })
         { names, label };
         pause.AddTo(verb);
@@ -61,7 +62,7 @@ internal static class JobPauses
                 await EachAsync(
                     parsed, names, session,
                     name => session.Api.ResumeJobAsync(name, cancel),
-                    (answer, name) => answer.Change == "none" ? $"{name} was not paused" : $"resumed {name}");
+                    (answer, name) => answer.Change == "none" ? $"{name} was not paused" : $"resumed {name}", cancel);
             })
         { names, label };
     }
@@ -118,10 +119,10 @@ internal static class JobPauses
     /// <param name="done">Says what has become of a job, by the server's answer and its name.</param>
     private static async Task EachAsync(
         ParseResult parsed, Argument<string[]> names, Session session, Func<string, Task<Response<JobResponse>>> send,
-        Func<JobResponse, string, string> done)
+        Func<JobResponse, string, string> done, CancellationToken cancel)
     {
         // A name that can be none must not be found after half of the others were changed.
-        foreach (var name in parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).Select(JobName.Checked).ToList())
+        foreach (var name in await JobName.ResolveAllAsync(parsed.GetValue(names)!, session, cancel))
         {
             var answer = await send(name);
             session.Say(answer, name, done(answer.Value, name));

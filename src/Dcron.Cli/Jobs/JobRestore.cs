@@ -67,8 +67,15 @@ internal static class JobRestore
         var jobs = session.Api.ListDeletedJobsAsync(cancel);
         return session.PrintListAsync(jobs, job => job.Name, async () =>
         {
-            var grid = new Grid("Name", "Deleted", "Kept until", "Schedule");
-            await foreach (var job in jobs) grid.Add(job.Value.Name, job.Value.DeletedAt, job.Value.KeptUntil, JobList.Schedule(new(job.Value.Definition)));
+            // Scripts take the rest of a line for the schedule, so only a terminal shows the command.
+            var columns = session.Terminal.OutIsTerminal ? 5 : 4;
+            var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
+            await foreach (var job in jobs.Select(item => item.Value))
+            {
+                var command = job.Definition.Raw("Work")?.Raw("Command")?.AsText();
+                grid.Add(((object?[])[job.Name, job.DeletedAt, job.KeptUntil, JobList.Schedule(new(job.Definition)), command])[..columns]);
+            }
+
             grid.Print(session.Terminal);
         });
     }

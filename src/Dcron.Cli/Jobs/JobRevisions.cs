@@ -25,7 +25,7 @@ internal static class JobRevisions
             async (parsed, session, cancel) =>
             {
                 var job = parsed.GetRequiredValue(name);
-                var earlier = await session.Api.ListRevisionsAsync(JobName.Checked(job), cancel);
+                var earlier = await session.Api.ListRevisionsAsync(await JobName.ResolveAsync(job, session, cancel), cancel);
                 if (parsed.GetValue(number) is { } wanted) Print(session, Find(job, [.. earlier.Select(one => one.Value)], wanted));
                 else session.PrintAll(earlier, earlier.Select(one => $"{one.Value.Revision}"), all => Print(session.Terminal, all));
             })

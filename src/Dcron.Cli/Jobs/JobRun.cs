@@ -26,7 +26,8 @@ internal static class JobRun
             async (parsed, session, cancel) =>
             {
                 UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
-                var (job, run) = (JobName.Checked(parsed.GetRequiredValue(name)), shared.Read(parsed, session.Terminal));
+                var (typed, run) = (JobName.Checked(parsed.GetRequiredValue(name)), shared.Read(parsed, session.Terminal));
+                var job = await JobName.ResolveAsync(typed, session, cancel);
                 var follow = parsed.GetValue(shared.Follow);
                 if (parsed.GetValue(dryRun)) await RunPreview.PrintAsync(session, job, run, cancel);
                 else if (follow || parsed.GetValue(wait)) await WaitAsync(session, await StartReliablyAsync(session, job, run, cancel), follow, cancel);
@@ -53,7 +54,7 @@ internal static class JobRun
                 }
 
                 var run = shared.Read(parsed, session.Terminal);
-                var started = await session.Api.RunJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), run, cancel);
+                var started = await session.Api.RunJobAsync(await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), run, cancel);
                 if (parsed.GetValue(shared.Follow)) await WaitAsync(session, started.Value.ExecutionId, follow: true, cancel);
                 else PrintId(session, started);
             })

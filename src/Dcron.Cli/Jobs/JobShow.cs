@@ -25,7 +25,7 @@ internal static class JobShow
             options,
             async (parsed, session, cancel) =>
             {
-                var job = await session.Api.GetJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), cancel);
+                var job = await session.Api.GetJobAsync(await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), cancel);
                 string[] names = [new JobOutline(job.Json).Name];
                 var firing = session.ForPeople && !parsed.GetValue(document) ? await FiringAsync(session, names[0], cancel) : [];
                 if (parsed.GetValue(document)) session.Print(DocumentOf(job.Json), names, () => JsonOutput.Print(session.Terminal, DocumentOf(job.Json)));

@@ -26,10 +26,10 @@ internal static class JobWhy
             options,
             async (parsed, session, cancel) =>
             {
-                var job = JobName.Checked(parsed.GetRequiredValue(name));
                 var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
                 var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
                 if (at is not null && (begin ?? end) is not null) throw Failure.WrongCall("TIME cannot be combined with --from or --to.");
+                var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>
                 {
                     if (why.At is null) PrintList(session.Terminal, why, hasRange: (begin ?? end) is not null);

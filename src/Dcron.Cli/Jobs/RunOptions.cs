@@ -51,7 +51,8 @@ internal sealed class RunOptions
     public RunRequest Read(ParseResult parsed, Terminal terminal)
     {
         var (variables, given) = (PairOptions.Read(parsed, environment), PairOptions.Read(parsed, inputs));
-        foreach (var (input, file) in PairOptions.Read(parsed, inputFiles)) given.Add(new(input, InputFile.ReadText(file, terminal).TrimEnd('\r', '\n')));
+        foreach (var (input, file) in PairOptions.Read(parsed, inputFiles))
+            given.Add(new(input, InputFile.ReadText(file, terminal, $"The file for input {input}").TrimEnd('\r', '\n')));
         return new RunRequest
         {
             Environment = variables, Inputs = given, Arguments = parsed.GetValue(Arguments), Force = parsed.GetValue(force),

@@ -31,6 +31,9 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
     /// <summary>Of the server's answer; null: it gave none, or it was not that.</summary>
     public int? Status { get; init; }
 
+    /// <summary>Of a syntax error in a file.</summary>
+    public int? Line { get; init; }
+
     public static Failure Refused(string message, IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
 
     public static Failure WrongCall(string message, params IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.WrongCall, message, details);

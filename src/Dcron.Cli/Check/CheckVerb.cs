@@ -1,0 +1,62 @@
+using System.CommandLine;
+using System.Text.Json;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+
+namespace Dcron.Cli.Check;
+
+internal static class CheckVerb
+{
+    public static Verb Build(GlobalOptions options)
+    {
+        var files = new Argument<string[]>("FILE")
+        {
+            Description = "Crontabs, job files, directories of them, or '-' for standard input.", Arity = ArgumentArity.OneOrMore,
+        };
+        var kind = new Option<string?>("--as")
+        {
+            Description = "Kind of file; container is for dcrond --crontab. Default: jobs for YAML and JSON extensions, otherwise user or system by its lines.",
+        };
+        kind.AcceptOnlyFromAmong(FileCheck.Kinds);
+        var lenient = new Option<bool>("--allow-warnings") { Description = "Fail only on errors." };
+        return new Verb(
+            "check",
+            "Checks crontabs and job files without a node. Exits with 1 if it finds an error or a warning.",
+            "dcron check jobs.yaml deploy/cron.d",
+            options,
+            (parsed, session, _) =>
+            {
+                var check = new FileCheck(parsed.GetValue(kind), session.Terminal);
+                foreach (var path in parsed.GetRequiredValue(files)) check.Read(path);
+                session.Print(json => Write(json, check.Found), check.Found.Select(one => one.File).Distinct(), () =>
+                {
+                    foreach (var found in check.Found) session.Terminal.Out.WriteLine(found);
+                    if (check.Found.Count == 0) session.Terminal.Out.WriteLine($"{Count(check.Files, "file")} checked, no problems");
+                });
+                var (errors, warnings) = (check.Found.Count(one => one.IsError), check.Found.Count(one => !one.IsError));
+                return errors > 0 || (warnings > 0 && !parsed.GetValue(lenient))
+                    ? throw Failure.Refused($"{Count(errors, "error")} and {Count(warnings, "warning")}", [])
+                    : Task.CompletedTask;
+            })
+        { files, kind, lenient };
+    }
+
+    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
+    private static void Write(Utf8JsonWriter json, IEnumerable<FileProblem> problems)
+    {
+        json.WriteStartArray();
+        foreach (var problem in problems)
+        {
+            json.WriteStartObject();
+            json.WriteString("file", problem.File);
+            json.WriteNumber("line", problem.Line);
+            json.WriteString("severity", problem.Severity);
+            json.WriteString("message", problem.Message);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+}

@@ -1,0 +1,112 @@
+using System.Text;
+using System.Text.Json;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Rules;
+using Dcron.Core.Yaml;
+
+namespace Dcron.Cli.Check;
+
+internal sealed record FileProblem(string File, int Line, bool IsError, string Message)
+{
+    public string Severity => IsError ? "error" : "warning";
+
+    // The form that editors and CI systems link to the line.
+    public override string ToString() => $"{File}:{Line}: {Severity}: {Message}";
+}
+
+/// <summary>Reads files with the code that a node uses for them, and collects their problems.</summary>
+/// <param name="kind">One of <see cref="Kinds"/>; null: each file's name and lines decide.</param>
+internal sealed class FileCheck(string? kind, Terminal terminal)
+{
+    private const string Jobs = "jobs", User = "user", System = "system", Container = "container";
+
+    public static readonly string[] Kinds = [Jobs, User, System, Container];
+
+    private readonly Dictionary<JobId, string> places = [];
+
+    public List<FileProblem> Found { get; } = [];
+
+    public int Files { get; private set; }
+
+    /// <exception cref="Failure">A file does not exist or cannot be read.</exception>
+    public void Read(string path)
+    {
+        if (!Directory.Exists(path))
+        {
+            ReadFile(path);
+            return;
+        }
+
+        var entries = Directory.GetFileSystemEntries(path).Where(file => !Path.GetFileName(file).StartsWith('.')).Order(StringComparer.Ordinal).ToList();
+        if (entries.Count == 0) throw Failure.WrongCall($"{path} contains no files.");
+        foreach (var file in entries)
+        {
+            if (Directory.Exists(file)) Found.Add(new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument"));
+            else if (IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file))) ReadFile(file);
+            else Found.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredName));
+        }
+    }
+
+    private bool IsJobFile(string path) =>
+        kind is null ? Path.GetExtension(path).ToLowerInvariant() is ".yaml" or ".yml" or ".json" or ".jsonl" or ".ndjson" : kind == Jobs;
+
+    private void ReadFile(string path)
+    {
+        Files++;
+        var name = InputFile.NameOf(path);
+        var content = InputFile.ReadBytes(path, terminal);
+        if (IsJobFile(path)) CheckJobs(name, content);
+        else CheckCrontab(name, content, isInCronD: path != InputFile.StandardInput && new FileInfo(path).Directory?.Name == "cron.d");
+    }
+
+    private void CheckCrontab(string name, byte[] content, bool isInCronD)
+    {
+        if (content.Length > WatchedFile.MaxBytes)
+        {
+            Found.Add(new FileProblem(name, 1, IsError: true, $"a crontab can have at most {WatchedFile.MaxBytes / 1024} KiB"));
+            return;
+        }
+
+        var isSystem = kind is null ? isInCronD || CrontabReader.LooksLikeSystem(Encoding.UTF8.GetString(content)) : kind == System;
+        var notes = CrontabReader.Check(content, isRoots: true, isSystem, isStandalone: kind == Container);
+        Found.AddRange(notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message)));
+    }
+
+    private void CheckJobs(string name, byte[] content)
+    {
+        try
+        {
+            var text = InputFile.Decode(content, name);
+            var documents = JobFile.Parse(text, name);
+            var lines = JobFile.IsJson(text, name) ? FieldLines.OfJson(text) : FieldLines.OfYaml(text);
+            foreach (var (index, document) in documents.Index())
+            {
+                var problems = ProblemsOf(document.Json, $"{name}:{lines.LineOf(index, "name")}", out var job);
+                Found.AddRange(problems.Select(problem => new FileProblem(name, lines.LineOf(index, problem.Field), IsError: true, problem.ToString())));
+                // Each starts with its field.
+                var warnings = job is null ? [] : JobWarnings.OfSchedule(job.Schedule).AddRange(SecretReferences.Warnings(job.Work));
+                Found.AddRange(warnings.Select(warning => new FileProblem(name, lines.LineOf(index, warning.Split(':')[0]), IsError: false, warning)));
+            }
+        }
+        catch (Failure unreadable)
+        {
+            Found.Add(new FileProblem(name, unreadable.Line ?? 1, IsError: true, unreadable.Message.Replace(name, "the file").TrimEnd('.')));
+        }
+    }
+
+    private IEnumerable<Problem> ProblemsOf(JsonElement document, string place, out JobDefinition? job)
+    {
+        job = null;
+        if (document.ValueKind != JsonValueKind.Object) return [new Problem("", "not a job document; expected an object with 'name', 'schedule' and 'work'")];
+        // An export has its calendars too.
+        if (document.TryGetProperty("calendar", out var calendar))
+            return CalendarDocument.TryRead(calendar, null, out _, out var wrong) ? [] : wrong.Select(one => one with { Field = $"calendar.{one.Field}" });
+        if (!JobDocument.TryReadExported(document, out job, out _, out var problems)) return problems;
+        return places.TryAdd(job.Name, place) ? [] : [new Problem("name", $"job '{job.Name}' is already defined at {places[job.Name]}")];
+    }
+}

@@ -1,0 +1,33 @@
+using System.CommandLine;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+
+namespace Dcron.Cli.Executions;
+
+internal static class OutputDeletion
+{
+    public static Verb Build(GlobalOptions options)
+    {
+        var (id, consent) = (ExecutionCommands.IdArgument(), new Confirmation());
+        id.Arity = ArgumentArity.ZeroOrOne;
+        var job = new Option<string?>("--job") { Description = "Delete the output of all executions of this job instead of one ID.", HelpName = "NAME" };
+        return new Verb(
+            "delete-output",
+            "Deletes recorded output for good, with its excerpts in alerts. Exits with 1 if an execution is still running.",
+            "dcron execution delete-output --job nightly-backup",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var (one, name) = (parsed.GetValue(id), parsed.GetValue(job));
+                if (one is null == name is null) throw Failure.WrongCall("Specify either an execution ID or --job NAME.");
+                var target = one is null ? await JobName.ResolveAsync(name!, session, cancel) : ExecutionCommands.Checked(one);
+                consent.Get(parsed, session.Terminal, $"Delete the output of {(one is null ? "all executions of " : "")}{target}?", named: false);
+                var answer = await (one is null ? session.Api.DeleteJobOutputAsync(target, cancel) : session.Api.DeleteExecutionOutputAsync(target, cancel));
+                session.Say(answer, target, $"deleted the output of {answer.Value.Executions} execution{(answer.Value.Executions == 1 ? "" : "s")}");
+                if (answer.Value.Running.Count > 0)
+                    throw Failure.Refused("These executions are still running. Wait for them or kill them, then repeat the command:", answer.Value.Running);
+            })
+        { id, job, consent.Option };
+    }
+}
