@@ -9,6 +9,8 @@ internal sealed class Tiers(Report report)
     // Fixed, so that CI fails because of the change at hand. "./build.sh chaos" draws a new seed.
     private const string ChaosSeed = "226699";
 
+    private const string Benchmarks = "bench/Dcron.Benchmarks";
+
     private const string Packages = "Dcron.SystemTests.Packages.*";
 
     private static readonly string[] NoSystemTests = ["-trait-", "tier=system"], NoReleaseTests = ["-trait-", "tier=release"];
@@ -60,6 +62,8 @@ internal sealed class Tiers(Report report)
         await report.StageAsync("Simulations and fuzzers with new seeds", () => InTurnAsync(
             projects.Select(project => project with { MayBeEmpty = true }),
             "-explicit", "only", "-method", "*whatever_happens", "-method", "*Survives_fuzzing_for_longer"));
+        var building = new Step("build-bench", "dotnet", ["build", Benchmarks, "--configuration", "Release", "-p:Checks=false"]);
+        if (await PrepareAsync(building)) await report.StageAsync("Every benchmark, briefly", () => BenchAsync("all"));
     }
 
     public async Task AllAsync()
@@ -79,7 +83,8 @@ internal sealed class Tiers(Report report)
         await report.StageAsync("Packages, servers, benchmark, chaos and unit tests", () => TwoAtATimeAsync(QuickProjects, [], PackagesAsync, async () =>
         {
             await TwoAtATimeAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System), []);
-            report.Add(await Step.Of("bench", "bench/Dcron.Benchmarks", "all", "soak", "--short").CountAsync());
+            // Each scenario starts nodes of its own. These two cover HTTP and shell jobs, and "explore" runs the others.
+            await BenchAsync("spread", "soak");
             await ChaosAsync();
         }));
         await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
@@ -93,6 +98,8 @@ internal sealed class Tiers(Report report)
         await PrepareAsync(Step.Of("pack", "packaging/Dcron.Pack", "--for-tests", "artifacts/packed"));
         await InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]);
     }
+
+    private async Task BenchAsync(params string[] scenarios) => report.Add(await Step.Of("bench", Benchmarks, [.. scenarios, "--short"]).CountAsync());
 
     private async Task ChaosAsync() => report.Add(OperatingSystem.IsLinux()
         ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--seed", ChaosSeed).CountAsync()
