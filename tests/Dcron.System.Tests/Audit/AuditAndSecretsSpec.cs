@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
+using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Audit;
 
@@ -41,6 +42,46 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         Assert.All([places["/api/jobs"], places["/api/jobs/dump"]], text => Assert.Contains("can read ${secret:api-key} with ps", text));
     }
 
+    [Theory]
+    [InlineData("one", "/api/executions/ID/output", "job.delete-output")]
+    [InlineData("all", null, "job.delete-output")]
+    [InlineData("history", "/v1/jobs/JOB/executions", "job.delete-history")]
+    public async Task A_printed_password_is_deleted_from_every_copy(string name, string? route, string action)
+    {
+        var (job, password, backup) = ($"leak-{name}", $"printed-{name}-4711", Path.Combine(node.One.Directory, $"{name}.json"));
+        using var hook = new WebhookReceiver();
+        for (var i = 0; i < 100; i++) hook.Answers.Enqueue(503);
+        await node.DcronAsync(node.Admin, "channel", "set", job, "type=webhook", $"url={hook.Address}", $"jobs={job}");
+        var command = $"echo error: printed-{name}-$((4710+1)); exit 1";
+        await Process.PutJobAsync(job, new { schedule = "@manually", work = new { kind = "shell", command } });
+        var id = await node.DcronAsync(node.Admin, "job", "run", job);
+        string[] paths =
+        [
+            $"/api/executions/{id}/output", $"/api/executions/{id}", "/api/alerts", $"/api/executions?job={job}", "/api/night?when=12h",
+            $"/v1/jobs/{job}/executions", "/api/findings", $"/api/jobs/{job}/why", $"/api/jobs/{job}", "/api/alerts/deliveries", "/api/audit",
+        ];
+        await node.One.UntilAsync("a notification is pending", () => hook.Answers.Count < 100);
+        await Until.SeenAsync("the copies exist", FindAsync, found => found.IsSupersetOf([paths[0], paths[2], paths[4], paths[5], "backup"]));
+
+        if (route is null) await node.DcronAsync(node.Admin, "execution", "delete-output", "--job", job, "--yes");
+        else Assert.Equal(200, await node.SendAsync(node.Admin, "DELETE", route.Replace("ID", id).Replace("JOB", job)));
+        hook.Answers.Clear();
+
+        Assert.Empty(await FindAsync());
+        await node.One.UntilAsync("the notification is sent", () => !hook.Taken.IsEmpty);
+        Assert.DoesNotContain(password, Assert.Single(hook.Taken));
+        Assert.Equal("Done", Of(Assert.Single(await node.AuditAsync("--action", action, "--job", job)), "outcome"));
+
+        async Task<HashSet<string>> FindAsync()
+        {
+            File.Delete(backup);
+            await node.DcronAsync(node.Admin, "backup", "create", backup);
+            var places = new Dictionary<string, string> { ["backup"] = BackupText.Of(backup) };
+            foreach (var path in paths) places[path] = await (await Process.Http.GetAsync(path)).Content.ReadAsStringAsync();
+            return [.. places.Where(place => place.Value.Contains(password)).Select(place => place.Key)];
+        }
+    }
+
     [Fact]
     public async Task What_the_node_forbids_does_not_run_for_an_administrator_and_is_not_tried_again()
     {
@@ -74,8 +115,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
                 "api request GET /api/audit Denied",
             ],
             all[..5].Select(entry => Of(entry, "door", "action", "thing", "outcome")));
-        // Dkron's toggle takes several steps.
-        Assert.Contains("dkron job.resume Done", all[5..].Select(entry => Of(entry, "door", "action", "outcome")));
+        Assert.Equal("dkron job.resume Done", Of(Assert.Single(all[5..]), "door", "action", "outcome"));
         Assert.Equal("token 127.0.0.1 only changes work.stdin", Of(all[1], "kind", "address", "node", "detail"));
         Assert.Equal(Of(all[0], "revisionAfter", "after"), Of(all[1], "revisionBefore", "before"));
         Assert.DoesNotContain("typed-in", Stored("audit.db*"));

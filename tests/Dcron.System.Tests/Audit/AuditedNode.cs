@@ -12,7 +12,8 @@ public sealed class AuditedNode : IAsyncLifetime
     public const string FromFile = "pelican-4711-Quartz", FromVariable = "walrus-0815-Topaz";
 
     public OneNode One { get; } = new(
-        "dcron.auth.mode=required", "dcron.log.level=debug", "dcron.executor.allow.kinds=shell,http", "dcron.executor.secrets.db=[team=db]");
+        "dcron.auth.mode=required", "dcron.log.level=debug", "dcron.executor.allow.kinds=shell,http", "dcron.executor.secrets.db=[team=db]",
+        "dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.alerts.output-lines=5");
 
     public string Data => Path.Combine(One.Directory, "data");
 

@@ -1,8 +1,6 @@
-using System.IO.Compression;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Dcron.SystemTests.EndToEnd;
 using Dcron.Testing.Processes;
 using Npgsql;
@@ -137,8 +135,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     {
         var key = File.ReadAllText(Assert.Single(Directory.GetFiles(Path.Combine(data, "channel-keys")))).Trim();
         var files = string.Concat(Directory.GetFiles(data).Select(file => File.ReadAllText(file, Encoding.Latin1)));
-        var pages = string.Concat(JsonNode.Parse(File.ReadAllText(backup))!["pages"]!.AsArray().Select(page =>
-            new StreamReader(new ZLibStream(new MemoryStream(Convert.FromBase64String($"{page}")), CompressionMode.Decompress), Encoding.Latin1).ReadToEnd()));
+        var pages = BackupText.Of(backup);
 
         // A setting that is no credential shows that the search would find one.
         Assert.Contains("own@example.org", File.ReadAllText(Path.Combine(data, "journal.db-wal"), Encoding.Latin1));

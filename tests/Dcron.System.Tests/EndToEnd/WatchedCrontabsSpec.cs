@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
+using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
@@ -48,6 +49,9 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         await UntilOutputAsync(boot, "begun\nended\n");
         await UntilAsync("it succeeds",
             async () => $"{JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/executions/{boot}"))!["outcome"]}" == "Succeeded");
+        Assert.Contains(plain, (await RunCliAsync("job pause plain")).Error, StringComparison.Ordinal);
+        Assert.Contains("shared-", (await RunCliAsync("job history shared")).Out, StringComparison.Ordinal);
+        await AssertPrivateAsync();
 
         Deploy("a", "v2");
         await UntilAsync("the new once line runs", () => Runs("shared", "v2").Count > 0);
@@ -73,6 +77,13 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         foreach (var node in nodes) await node.DisposeAsync();
         systemd.Dispose();
         await Folders.DeleteAsync(folder);
+    }
+
+    private async Task AssertPrivateAsync()
+    {
+        var open = await new Command("find", Path.Combine(folder, "a"), Path.Combine(folder, "x"), "-perm", "/077", "!", "-type", "s").RunAsync();
+        Assert.True(open.Said.Length == 0, $"Other users can open:\n{open.Said}");
+        if (Environment.IsPrivilegedProcess) Assert.All([Scheduler.Log, (await RunCliAsync("doctor")).Out], text => Assert.Contains("'dcrond init'", text));
     }
 
     private IEnumerable<string> Notifications()

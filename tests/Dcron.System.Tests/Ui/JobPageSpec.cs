@@ -34,6 +34,10 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Cancelled").First).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.GetByText("seen enough").First).ToBeVisibleAsync();
+
+        await page.Named(AriaRole.Button, "Delete output").ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Delete output" }).ClickAsync();
+        await Assertions.Expect(output).ToHaveTextAsync("[output deleted]");
     }
 
     [Fact]
