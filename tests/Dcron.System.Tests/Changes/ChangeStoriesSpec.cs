@@ -79,7 +79,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         (await Node.Http.PostAsync("/api/jobs/vat-return/run", null)).EnsureSuccessStatusCode();
         await Until.TrueAsync("it has run", async () => (await JobAsync("vat-return")).GetProperty("last").GetArrayLength() > 0);
         await page.Named(AriaRole.Button, "More").ClickAsync();
-        await page.Page.Locator(".mud-popover-open").GetByText("Delete").ClickAsync();
+        await page.Page.Locator(".mud-popover-open").GetByText("Delete", new() { Exact = true }).ClickAsync();
         await page.UntilSaysAsync("1 run of 1 job is skipped");
         await PressAsync(page, "Delete 1 job");
         await PressAsync(page, "Done");

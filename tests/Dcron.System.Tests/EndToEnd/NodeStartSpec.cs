@@ -12,8 +12,8 @@ public sealed class NodeStartSpec : IAsyncDisposable
 
     [Theory]
     [InlineData("dcron.http.prot=8080", "dcron.http.prot", "dcron.http.port")]
-    [InlineData("dcron.http.port=eighty", "eighty", "dcron.http.port")]
-    [InlineData("dcron.node.drain-timeout=soon", "soon", "dcron.node.drain-timeout")]
+    [InlineData("dcron.http.port=eighty", "dcron.http.port", "expected a port")]
+    [InlineData("dcron.node.drain-timeout=soon", "dcron.node.drain-timeout", "expected a duration")]
     [InlineData("dcron.http.host=0.0.0.0", "dcron.http.host", "dcron.security.allow-insecure")]
     [InlineData("akka.remote.dot-netty.tcp.hostname=0.0.0.0", "akka.remote.dot-netty.tcp.hostname", "dcron.security.allow-insecure")]
     public async Task A_wrong_setting_is_named_with_its_remedy(string setting, string what, string remedy)

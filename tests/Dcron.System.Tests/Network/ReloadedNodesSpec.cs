@@ -31,10 +31,10 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
         await executor.SignalAsync("USR1");
         await ReloadAsync(executor, "dcron.node.tags.dc = us\ndcron.executor.limits.memory = lots", "Reload failed");
         await UntilLoggedAsync(executor, "Ignoring SIGUSR1");
-        Assert.Contains("dcron.executor.limits.memory: 'lots'", executor.Log, StringComparison.Ordinal);
-        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on x\. On x: The reload failed.*dcron\.executor\.limits\.memory: 'lots'");
+        Assert.Contains("dcron.executor.limits.memory: is invalid", executor.Log, StringComparison.Ordinal);
+        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on x\. On x: The reload failed.*dcron\.executor\.limits\.memory: is invalid");
         await ReloadAsync(Scheduler, "dcron.limits.cluster = many", "Reload failed");
-        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on s, x\. On s: The reload failed.*dcron\.limits\.cluster: 'many'");
+        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on s, x\. On s: The reload failed.*dcron\.limits\.cluster: is invalid");
         Assert.Equal("s rack=r1, x dc=eu", await TagsAsync());
 
         await ReloadAsync(

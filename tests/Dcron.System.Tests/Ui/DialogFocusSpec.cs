@@ -56,7 +56,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/clean-up");
         await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
         await page.Named(AriaRole.Button, "More").ClickAsync();
-        await page.Page.Locator(".mud-menu-item", new() { HasText = "Delete" }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Menuitem, new() { Name = "Delete", Exact = true }).ClickAsync();
         await page.Named(AriaRole.Button, "Cancel").FocusAsync();
 
         await ReleaseAsync(page);

@@ -37,7 +37,7 @@ public sealed class JobPageSpec(UiCluster ui)
 
         await page.Named(AriaRole.Button, "Delete output").ClickAsync();
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Delete output" }).ClickAsync();
-        await Assertions.Expect(output).ToHaveTextAsync("[output deleted]");
+        await Assertions.Expect(output).ToHaveTextAsync("1[output deleted]");
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/not-wanted");
 
         await page.Named(AriaRole.Button, "More").ClickAsync();
-        await page.Page.Locator(".mud-popover-open").GetByText("Delete").ClickAsync();
+        await page.Page.Locator(".mud-popover-open").GetByText("Delete", new() { Exact = true }).ClickAsync();
         await page.Named(AriaRole.Button, "Delete 1 job").ClickAsync();
         await page.Named(AriaRole.Button, "Done").ClickAsync();
         await page.UntilAtAsync("jobs");

@@ -9,7 +9,7 @@ internal sealed class OldRelease
     private static readonly string[] CheapBuild =
     [
         "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false",
-        "-p:GenerateDocumentationFile=false", "-p:ProduceReferenceAssembly=false", "-p:DebugType=none",
+        "-p:GenerateDocumentationFile=false", "-p:ProduceReferenceAssembly=false",
     ];
 
     private readonly Lazy<Task<string?>> built;
