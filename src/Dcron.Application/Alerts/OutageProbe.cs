@@ -59,7 +59,7 @@ public sealed class OutageProbe(
         {
             var cluster = await client.ShowClusterAsync(cancel);
             var journal = cluster.PartitionsDown == 0 ? null
-                : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. The active scheduler's log has the cause.";
+                : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. {warning ?? "See the active scheduler's log."}";
             var history = await reading;
             return new Outage(null, history ?? journal, warning)
             {

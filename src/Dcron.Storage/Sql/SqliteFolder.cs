@@ -19,6 +19,9 @@ public sealed class SqliteFolder(string dataDir)
     /// <summary>Exists until a user confirms that the loss of the journal was dealt with.</summary>
     private string Lost { get; } = Path.Combine(dataDir, "journal.db.lost");
 
+    // When a running node opens a further connection to a deleted journal, SQLite creates an empty file.
+    private bool HasJournal => new FileInfo(Journal) is { Exists: true, Length: > 0 };
+
     public string? MovedTo => File.Exists(Moved) && File.Exists(Journal) ? File.ReadAllText(Moved).Trim() : null;
 
     /// <summary>Null: there is nothing that a node on another store would leave behind.</summary>
@@ -42,7 +45,7 @@ public sealed class SqliteFolder(string dataDir)
     public static void NoteLoss(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        if (!IsUsedBy(config) || File.Exists(folder.Journal) || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))) return;
+        if (!IsUsedBy(config) || folder.HasJournal || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))) return;
         PrivateFile.CreateIfMissing(folder.Lost);
     }
 
@@ -94,7 +97,7 @@ public sealed class SqliteFolder(string dataDir)
 
     private StoreStatus? FindLoss()
     {
-        if (!File.Exists(Journal))
+        if (!HasJournal)
             return Warning("was deleted or moved, so a restart would lose all jobs", "Run 'dcron export --full' now, then restart the node.");
         return File.Exists(Lost)
             ? Warning("was missing when the node started, so its earlier jobs are gone", $"Run 'dcron backup restore' or 'dcron import', then delete {Lost}.")

@@ -9,12 +9,30 @@ public sealed class SqliteHealthSpec
     {
         using var loading = new Loading().Config("single.conf");
         loading.Set($"dcron.data-dir={loading.Folder}");
-        loading.Write("journal.db", "");
+        loading.Write("journal.db", "jobs");
         var health = SqliteFolder.HealthOf(loading.Load().Storage)!;
         Assert.Null(health.Latest);
 
         File.Delete(Path.Combine(loading.Folder, "journal.db"));
 
         Assert.Contains("dcron export", health.Latest?.Remedy, StringComparison.Ordinal);
+        loading.Write("journal.db", "");
+        Assert.Contains("dcron export", health.Latest?.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("", true)]
+    [InlineData("jobs", false)]
+    public void A_history_without_its_journal_is_reported_as_a_loss(string? journal, bool isLost)
+    {
+        using var loading = new Loading().Config("single.conf").Write("history.db", "runs");
+        var storage = loading.Set($"dcron.data-dir={loading.Folder}").Load().Storage;
+        if (journal is not null) loading.Write("journal.db", journal);
+
+        SqliteFolder.NoteLoss(storage);
+        loading.Write("journal.db", "tables");
+
+        Assert.Equal(isLost, SqliteFolder.HealthOf(storage)!.Latest is not null);
     }
 }
