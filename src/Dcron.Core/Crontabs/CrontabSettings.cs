@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
@@ -11,6 +12,8 @@ public sealed record CrontabSettings
 
     /// <summary>The user crontab of <c>dcrond --crontab</c>.</summary>
     public string? File { get; init; }
+
+    public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
     public string Group { get; init; } = "";
 

@@ -63,6 +63,8 @@ internal sealed record WatchedEntry(
         };
         return new WatchedLine(Directives.ApplyTo(job, Flags), new CronLaunch
         {
+            Flavor = file.Flavor,
+            Logged = file.IsStandalone ? (file.Path, Line) : null,
             Sendmail = file.IsStandalone ? null : file.Sendmail,
             MailsOnlyFailures = MailsOnlyFailures,
             MayUseSecrets = file.IsRoots,

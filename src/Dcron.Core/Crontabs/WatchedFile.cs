@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
@@ -21,6 +22,8 @@ public sealed record WatchedFile(string Path, string Node)
 
     /// <summary>The machine's zone; null: UTC.</summary>
     public string? TimeZone { get; init; }
+
+    public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
     public string Group { get; init; } = "";
 

@@ -201,7 +201,8 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
 
     private WatchedReading Finish()
     {
-        if (cronRejects && IsStrict && !memory.WasValid) return new WatchedReading([], [.. notes], memory, IsIgnored: true) { Hints = [.. hints.Distinct()] };
+        if (cronRejects && IsStrict && file.Flavor.IgnoresBrokenFile && !memory.WasValid)
+            return new WatchedReading([], [.. notes], memory, IsIgnored: true) { Hints = [.. hints.Distinct()] };
 
         var joined = WatchedIdentity.Join(entries);
         var (lines, known, names) = (new List<WatchedLine>(), new List<KnownLine>(), new HashSet<(string, string)>());

@@ -3,6 +3,11 @@ namespace Dcron.Core.Work;
 /// <summary>How a node starts a line of its own watched crontab: with cron's environment and mail. It never travels between nodes.</summary>
 public sealed record CronLaunch
 {
+    public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
+
+    /// <summary>For <c>dcrond --crontab</c>, whose log names them. Null: the run is not logged.</summary>
+    public (string File, int Line)? Logged { get; init; }
+
     /// <summary>The program that mails the output; null: nothing is mailed.</summary>
     public string? Sendmail { get; init; }
 

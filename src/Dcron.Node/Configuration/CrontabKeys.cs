@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Work;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Platform;
 
@@ -22,6 +23,7 @@ internal static class CrontabKeys
             System = [.. keys.Each(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct()],
             Spool = PathAt(SpoolKey),
             File = PathAt(FileKey),
+            Flavor = FlavorOf(keys),
             Group = keys.Text(Section + ".group"),
             Sendmail = PathAt(Section + ".sendmail"),
         };
@@ -60,6 +62,24 @@ internal static class CrontabKeys
         if (Array.Find(candidates, TryCreatePrivate) is not { } folder) return given;
         warnings.Add($"{usual} is not writable, so the history is stored in {folder}. To keep it, pass --data-dir");
         return [.. given, new Setting(ConfigLayers.DataDirKey, folder, null, "derived")];
+    }
+
+    private static CronFlavor FlavorOf(SettingsReader keys)
+    {
+        var name = keys.Checked(Section + ".flavor", Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]), "auto");
+        return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? CronFlavor.Detect(ReadOsRelease());
+    }
+
+    private static string ReadOsRelease()
+    {
+        try
+        {
+            return Array.Find(["/etc/os-release", "/usr/lib/os-release"], File.Exists) is { } file ? File.ReadAllText(file) : "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 
     // Another user could have created it first.

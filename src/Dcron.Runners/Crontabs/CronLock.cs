@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 using Microsoft.Win32.SafeHandles;
 
@@ -56,12 +57,13 @@ internal sealed partial class CronLock(CrontabMachine machine) : IDisposable
     }
 
     /// <summary>Whether this call created the marker, so that nobody has run the <c>@reboot</c> lines since the boot.</summary>
-    public bool ClaimReboot()
+    public bool ClaimReboot(CronFlavor flavor)
     {
-        var marker = Path.Join(machine.Root, "run/crond.reboot");
+        var marker = Path.Join(machine.Root, flavor.BootMarker);
         try
         {
-            if (Path.Exists(marker)) return false;
+            // The setting may differ from the cron that ran at boot.
+            if (CronFlavor.All.Any(any => Path.Exists(Path.Join(machine.Root, any.BootMarker)))) return false;
             File.OpenHandle(marker, FileMode.CreateNew, FileAccess.Write).Dispose();
             return true;
         }

@@ -112,7 +112,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private IEnumerable<string> ListCrontabs(string directory, PathKind kind)
     {
         var entries = Directory.EnumerateFileSystemEntries(directory).ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
-        if (kind == PathKind.System) misnamed.UnionWith(entries[false].Where(path => !IsLeftover(Path.GetFileName(path))));
+        if (kind == PathKind.System && !settings.Flavor.ReadsAnyName) misnamed.UnionWith(entries[false].Where(path => !IsLeftover(Path.GetFileName(path))));
         return entries[true];
     }
 
@@ -120,8 +120,12 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private static bool IsLeftover(string name) => name is ['.' or '#', ..] or [.., '~'] || name.Any(char.IsControl)
         || Path.GetExtension(name).Split('-')[0] is ".dpkg" or ".ucf" or ".rpmnew" or ".rpmsave" or ".bak" or ".old" or ".orig" or ".disabled" or ".tmp";
 
-    private static bool IsCrontabName(string name, PathKind kind) =>
-        kind == PathKind.System ? CrontabReader.IsCronFileName(name) : name[0] != '.' && !name.Any(char.IsControl);
+    private bool IsCrontabName(string name, PathKind kind)
+    {
+        if (name[0] == '.' || name.Any(char.IsControl)) return false;
+        if (settings.Flavor.ReadsAnyName) return name is not (['#', ..] or [.., '~']) && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew");
+        return kind != PathKind.System || CrontabReader.IsCronFileName(name);
+    }
 
     private WatchedFile Describe(string path, PathKind kind) => new(path, node)
     {
@@ -133,6 +137,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         },
         IsRoots = kind != PathKind.Spool,
         IsStandalone = kind == PathKind.Standalone,
+        Flavor = settings.Flavor,
         Group = settings.Group,
         Sendmail = settings.Sendmail,
         Pam = OperatingSystem.IsLinux() && Machine.NodeUid == 0,
@@ -145,7 +150,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private bool ClaimReboot(IEnumerable<string> unlisted)
     {
         var (forCron, forOthers, forStandalone) = (false, false, false);
-        if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot());
+        if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot(settings.Flavor));
         if (last is null)
         {
             var boot = Machine.Boot(clock);

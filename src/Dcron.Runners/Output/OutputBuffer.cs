@@ -236,7 +236,8 @@ public sealed class OutputBuffer
     }
 
     // PostgreSQL cannot store U+0000, and a terminal should not obey what some job printed.
-    private static string Printable(string text) => !text.AsSpan().ContainsAny(Unprintable)
+    /// <summary>Shows control characters as their pictures, as <see cref="ToText"/> does.</summary>
+    public static string Printable(string text) => !text.AsSpan().ContainsAny(Unprintable)
         ? text
         : string.Create(text.Length, text, static (to, from) =>
         {

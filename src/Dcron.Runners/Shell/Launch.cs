@@ -71,7 +71,7 @@ public sealed record Launch(
         var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
         var isLikeCron = run.Cron is not null && account is not null;
         var pam = PamRequest.Of(work, run, account, pamWrapper);
-        var (inherited, own) = isLikeCron ? ([], CronEnvironment.Of(work, account!)) : EnvironmentOf(work, run, account, node);
+        var (inherited, own) = isLikeCron ? CronEnvironment.Of(work, account!, run.Cron!.Flavor) : EnvironmentOf(work, run, account, node);
         if (run.TraceParent is { } trace) own.TryAdd("TRACEPARENT", trace);
         Describe(run, own);
 

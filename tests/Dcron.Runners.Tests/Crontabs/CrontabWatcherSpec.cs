@@ -51,6 +51,28 @@ public sealed class CrontabWatcherSpec : IDisposable
             hint => Assert.Contains("jobs:1: the first %", hint, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Like_cronie_runs_dotted_names_and_the_valid_lines_of_a_new_file()
+    {
+        machine.Settings = machine.Settings with { Flavor = CronFlavor.Cronie };
+        machine.Write(Jobs + ".cron", "broken\n@daily root a\n");
+        foreach (var name in new[] { ".rpmsave", ".rpmnew", "~" }) machine.Write(Jobs + name, "@daily root b\n");
+
+        Assert.Equal("a", machine.Settle());
+        Assert.Empty(machine.Last.Hints);
+        Assert.Same(CronFlavor.Cronie, machine.Last.Lines[0].Launch.Flavor);
+        Assert.True(File.Exists(machine.At("run/cron.reboot")));
+    }
+
+    [Fact]
+    public void Repeats_no_reboot_line_that_another_kind_of_cron_has_run()
+    {
+        machine.Write(Jobs, "@reboot root a\n");
+        machine.Write("run/cron.reboot", "");
+
+        Assert.Empty(machine.Start().RebootLines);
+    }
+
     [Theory]
     [InlineData("mv away app", "a")]
     [InlineData("mkdir app", "")]

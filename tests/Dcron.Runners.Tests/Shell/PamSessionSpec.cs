@@ -68,12 +68,22 @@ public sealed class PamSessionSpec : IDisposable
 
         Assert.StartsWith("production job /pam ", await OutputAsync(work), StringComparison.Ordinal);
         Assert.Equal("production job /usr/bin:/bin none\n", await OutputAsync(work, Line));
+        Assert.Equal("production job /pam none\n", await OutputAsync(work, Line with { Flavor = CronFlavor.Ubuntu }));
+        Assert.Equal("daemon /usr/bin:/bin:/usr/sbin:/sbin\n", await OutputAsync(Job("echo $USER $PATH"), Line with { Flavor = CronFlavor.Cronie }));
+    }
+
+    [Fact]
+    public async Task Names_the_missing_service_if_the_default_one_denies_everybody()
+    {
+        machine.Service("account required pam_deny.so", "other");
+
+        Assert.Contains("create /etc/pam.d/dcron-cron", (await Runs.EndOf(machine.Runner, Runs.Of(Job("true")))).Reason, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("cron", "dcron-cron")]
-    [InlineData("dcron-cron", "other")]
-    [InlineData("other", "login")]
+    [InlineData("dcron-cron", "crond")]
+    [InlineData("crond", "other")]
     public async Task Does_not_run_an_account_that_the_first_service_denies(string service, string later)
     {
         machine.Service(name: later);

@@ -4,21 +4,22 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Cron;
 
-/// <summary>What Debian's cron gives a line, apart from its PAM session.</summary>
+/// <summary>What cron gives a line, apart from its PAM session.</summary>
 internal static class CronEnvironment
 {
-    public const string DefaultPath = "/usr/bin:/bin";
-
     /// <summary>cron's own working directory, in which a command stays if it cannot enter its home.</summary>
     public const string FallbackDirectory = "/var/spool/cron";
 
-    /// <summary>cron's defaults, then the file's variables. A file cannot change LOGNAME.</summary>
-    public static Dictionary<string, string> Of(ShellWork work, Account account)
+    /// <summary>cron's defaults, then the file's variables, which cannot change the user's name. PAM's variables rank between the two parts.</summary>
+    public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Of(ShellWork work, Account account, CronFlavor flavor)
     {
-        var variables = new Dictionary<string, string> { ["SHELL"] = work.Shell ?? "/bin/sh", ["HOME"] = account.Home, ["PATH"] = DefaultPath };
-        foreach (var (name, value) in work.Environment) variables[name] = value;
-        variables["LOGNAME"] = account.Name;
-        return variables;
+        var below = new Dictionary<string, string>();
+        var above = new Dictionary<string, string> { ["SHELL"] = work.Shell ?? "/bin/sh", ["HOME"] = account.Home };
+        (flavor.PrefersPathOfPam ? below : above)["PATH"] = flavor.Path;
+        foreach (var (name, value) in work.Environment) above[name] = value;
+        above["LOGNAME"] = account.Name;
+        if (flavor.SetsUser) above["USER"] = account.Name;
+        return (below, above);
     }
 
     /// <summary>The work with the shell and the directory that the file's variables select.</summary>

@@ -37,7 +37,8 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
             if (!File.Exists(program)) return mail with { Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"" };
             to = string.Join(',', recipients);
             // Headers show the references to secrets, since a short secret cannot be masked.
-            return mail with { Sendmail = LaunchOf(program, to, account, run.Node), Headers = HeadersOf(run.UnresolvedWork as ShellWork ?? work, to, account) };
+            var headers = HeadersOf(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
+            return mail with { Sendmail = LaunchOf(program, to, account, run.Node), Headers = headers };
         }
         catch (CannotStartException fault)
         {
@@ -48,12 +49,12 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
     // None of the file's variables: setpriv starts as root, and sendmail is often setuid.
     private static Launch LaunchOf(string program, string to, Account account, string node)
     {
-        var variables = new Dictionary<string, string> { ["PATH"] = CronEnvironment.DefaultPath, ["HOME"] = account.Home, ["LOGNAME"] = account.Name };
+        var variables = new Dictionary<string, string> { ["PATH"] = CronFlavor.Debian.Path, ["HOME"] = account.Home, ["LOGNAME"] = account.Name };
         var launch = new Launch(program, ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to], null, "/", variables, Stdin: "");
         return account.IsNodesOwn ? launch : RunAs.Wrap(launch, account, [], node);
     }
 
-    private static string HeadersOf(ShellWork work, string to, Account account)
+    private static string HeadersOf(ShellWork work, string to, Account account, CronFlavor flavor)
     {
         string[] headers =
         [
@@ -63,7 +64,7 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
             "MIME-Version: 1.0",
             $"Content-Type: {Variable("CONTENT_TYPE") ?? "text/plain; charset=UTF-8"}",
             $"Content-Transfer-Encoding: {Variable("CONTENT_TRANSFER_ENCODING") ?? "8bit"}",
-            .. CronEnvironment.Of(work, account).Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
+            .. CronEnvironment.Of(work, account, flavor).AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
         ];
         return string.Concat(headers.Select(header => header.ReplaceLineEndings(" ") + "\n")) + "\n";
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;
@@ -14,6 +15,8 @@ public static unsafe class PamProgram
     public const string Verb = "pam";
 
     internal const int Channel = 3;
+
+    internal const string OwnService = "dcron-cron", DefaultService = "other";
 
     /// <summary>The descriptors up to this one are taken while the runtime starts, so that PAM modules find free ones under a low nofile limit.</summary>
     internal const int LastReserved = 15;
@@ -35,8 +38,9 @@ public static unsafe class PamProgram
     }
 
     /// <returns>Null: PAM is not configured.</returns>
-    internal static string? FindService() =>
-        Array.Find(["cron", "dcron-cron", "other"], name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
+    internal static string? FindService() => Array.Find(
+        [CronFlavor.Debian.PamService, OwnService, CronFlavor.Cronie.PamService, DefaultService],
+        name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
 
     private static int Refuse()
     {

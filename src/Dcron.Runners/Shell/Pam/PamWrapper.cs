@@ -137,6 +137,8 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     private string? Explain(PamReport kind, string user, string message) => kind switch
     {
         PamReport.NotInstalled => "the job sets 'pam', but its node lacks libpam.so.0 or a service in /etc/pam.d; install PAM or remove 'pam'",
+        PamReport.AccountDenied or PamReport.SessionFailed when service == PamProgram.DefaultService =>
+            $"the default PAM service '{service}' refused '{user}' ({message}), and cron's own is missing; create /etc/pam.d/{PamProgram.OwnService}",
         PamReport.AccountDenied =>
             $"the account '{user}' is expired or denied by the PAM service '{service}' ({message}); check 'chage -l {user}' and the authentication log",
         PamReport.SessionFailed => $"the PAM service '{service}' could not open a session for '{user}' ({message}); check the authentication log",
