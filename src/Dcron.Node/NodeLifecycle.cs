@@ -93,6 +93,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     {
         var stopBegan = new Lazy<long>(TimeProvider.System.GetTimestamp);
         await using var stopping = stop.Register(() => _ = stopBegan.Value);
+        await using var reportingStop = stop.Register(() => _ = Task.Run(local.Crontabs.ReportStop));
         try
         {
             await using var reporting = standalone = new StandaloneHost(reloader, outages, log);

@@ -128,6 +128,7 @@ internal sealed class LocalPlannerActor : UntypedActor
     {
         List<string> current = [.. OwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
         List<string> logged = [.. current, .. scan?.Hints ?? []];
+        if (crontabs.WhyNoLineRuns is not null) logged.Add("the file has no valid line, so nothing runs and this node is not ready");
         foreach (var problem in logged.Except(problems)) log.Warning("Watched crontabs: {0}", problem);
         problems = logged;
         crontabs.Problem = current.Count == 0 ? null : NodeProblems.Join(current);

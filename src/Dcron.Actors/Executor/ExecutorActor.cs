@@ -67,6 +67,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began)
         {
             Outputs = crontabs?.Outputs ?? [],
+            Lines = crontabs?.Lines,
         };
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
         lease = new ExecutionLease(settings.Warrant, bootClock);

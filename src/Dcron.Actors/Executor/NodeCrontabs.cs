@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
@@ -8,6 +9,8 @@ using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Runners.Output;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Executor;
 
@@ -15,9 +18,16 @@ namespace Dcron.Actors.Executor;
 /// What the two halves of a node with watched crontabs share. The local half plans and runs plain lines for as long as the process lives. The
 /// cluster's executor comes and goes with the node's membership, runs once lines, and relays the local half's reports. Thread-safe.
 /// </summary>
-public sealed class NodeCrontabs : IDisposable
+public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 {
     private volatile Dictionary<JobId, WatchedLine> lines = [];
+
+    public CrontabSettings Settings { get; init; } = new();
+
+    /// <summary>The first problem of a <c>dcrond --crontab</c> file that has no valid line. Null: it has one, or is empty.</summary>
+    public string? WhyNoLineRuns => Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
+
+    internal LineLog Lines { get; } = new(log ?? NullLogger.Instance);
 
     /// <summary>Null before the first scan.</summary>
     internal WatchedCrontabs? Scan { get; private set; }
@@ -45,6 +55,9 @@ public sealed class NodeCrontabs : IDisposable
     internal ConcurrentDictionary<AttemptId, string> Running { get; } = [];
 
     internal ExecutorMeters Meters { get; } = new();
+
+    /// <inheritdoc cref="LineLog.ReportStop"/>
+    public void ReportStop() => Lines.ReportStop();
 
     public void Dispose() => Meters.Dispose();
 

@@ -29,6 +29,8 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     /// <summary>What each has written so far; may be read by others.</summary>
     public ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; init; } = [];
 
+    public LineLog? Lines { get; init; }
+
     /// <summary>How long until the next attempt has run for as long as it may; null: none is limited.</summary>
     public TimeSpan? NextDeadline
     {
@@ -88,13 +90,16 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         _ = Task.Run(async () =>
         {
             ResourceUsage? usage = null;
+            var logging = Lines?.Begin(run);
             var end = stop.Explain(await perform(run with { Kill = stop.Killed, StopReason = () => stop.Reason, Used = used => usage = used }, stop.Requested));
             var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, end.At ?? clock.Now(), run.Output)
             {
                 Usage = usage,
                 Files = end.Files,
             };
-            ended(await copier.CopyAsync(over, policy, stop.Killed));
+            // The log is such a line's only destination.
+            if (logging is not null) await logging(end);
+            ended(logging is null ? await copier.CopyAsync(over, policy, stop.Killed) : over);
         });
     }
 

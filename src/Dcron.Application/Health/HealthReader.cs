@@ -1,5 +1,6 @@
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Client;
+using Dcron.Actors.Executor;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
@@ -42,6 +43,7 @@ public sealed class HealthReader(
             Check("settings", async () => [ClusterChecks.Settings(await nodes)]),
             ReadStoreAsync(timeout / 4, cancel),
         ];
+        if (services.GetService<NodeCrontabs>() is { } crontabs) checks.Add(Task.FromResult(NodeChecks.OfCron(crontabs, caller.IsLimited)));
         await ((Task)cluster).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
         if (!isProbe) checks.Add(Check("nodes", async () => NodeChecks.Of(await nodes, shown?.List, clock.GetUtcNow())));

@@ -7,7 +7,7 @@ namespace Dcron.Application.Health;
 public static class HealthResponses
 {
     // The API must stay in the load balancer for any other problem, since that is repaired through it.
-    private static readonly string[] DecideReadiness = ["cluster", "scheduler", "journal"];
+    private static readonly string[] DecideReadiness = ["cluster", "scheduler", "journal", "cron"];
 
     public static FindingsResponse ToResponse(this HealthReport report) => new(
         report.Verdict, Release.Version, report.Severity == Severity.Critical ? ToResponse(report.Problems[0]) : null, [.. report.Findings.Select(ToResponse)]);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Executor;
 using Dcron.Core.Findings;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
@@ -10,6 +11,16 @@ internal static class NodeChecks
 {
     // Bounded, because a node that was replaced under another name never returns.
     private const int DownedWarningHours = 24;
+
+    /// <summary>Of the node that answers.</summary>
+    /// <param name="hidesCause">A crontab's problems name the files of every team.</param>
+    public static IEnumerable<Finding> OfCron(NodeCrontabs crontabs, bool hidesCause)
+    {
+        if (crontabs.WhyNoLineRuns is { } why)
+            yield return new("cron", "no-valid-line", Severity.Critical, $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}", "Correct the file.");
+        else if (crontabs.Settings.File is null)
+            yield return Finding.Ok("cron", $"This node runs crontabs as {crontabs.Settings.Flavor.Title} does");
+    }
 
     public static bool IsAway(NodeView node) => node.Status is "unreachable" or "down";
 

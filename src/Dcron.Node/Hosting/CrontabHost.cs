@@ -7,6 +7,7 @@ using Dcron.Node.Logging;
 using Dcron.Node.Spool;
 using Dcron.Runners.Crontabs;
 using Microsoft.Extensions.Hosting.Systemd;
+using Serilog.Extensions.Logging;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
@@ -36,7 +37,8 @@ internal sealed class CrontabHost : IAsyncDisposable
             return null;
         }
 
-        var (builder, crontabs, clock) = (Host.CreateEmptyApplicationBuilder(null), new NodeCrontabs(), TimeProvider.System);
+        var (builder, clock) = (Host.CreateEmptyApplicationBuilder(null), TimeProvider.System);
+        var crontabs = new NodeCrontabs(new SerilogLoggerFactory(log).CreateLogger("Crontab")) { Settings = config.Crontabs };
         builder.Services
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(reloader.OfProcess)

@@ -1,4 +1,5 @@
 using System.Net;
+using Dcron.Actors.Executor;
 using Dcron.Api.Metrics;
 using Dcron.Node.Configuration;
 using Dcron.Runners.Platform;
@@ -50,7 +51,8 @@ internal sealed class ProbePort : IAsyncDisposable
     public void Follow(IHost host)
     {
         var (readiness, lifetime) = (host.Services.GetRequiredService<Readiness>(), host.Services.GetRequiredService<IHostApplicationLifetime>());
-        isReady = () => readiness.IsReady && !lifetime.ApplicationStopping.IsCancellationRequested;
+        var crontabs = host.Services.GetService<NodeCrontabs>();
+        isReady = () => readiness.IsReady && crontabs?.WhyNoLineRuns is null && !lifetime.ApplicationStopping.IsCancellationRequested;
     }
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
@@ -60,7 +62,7 @@ internal sealed class ProbePort : IAsyncDisposable
         (http.Response.StatusCode, var text) = http.Request.Path.Value switch
         {
             "/health/live" => (200, "ok"),
-            "/health/ready" => isReady() ? (200, "ok") : (503, "This node has not joined its cluster yet, or is shutting down."),
+            "/health/ready" => isReady() ? (200, "ok") : (503, "This node has not joined its cluster yet, has no valid crontab line, or is shutting down."),
             "/metrics" => (403, "Metrics contain job names and this port is unauthenticated. To serve them here, set dcron.probes.metrics = on."),
             _ => (404, "This port serves /health/live, /health/ready and /metrics."),
         };

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text.Json.Nodes;
 using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
@@ -31,12 +33,28 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
 
         await node.SaysAsync("hello from 54321");
         await node.SaysAsync($"{file}:1: bad minute");
-        await File.WriteAllTextAsync(file, "@every 1s exit 3\n");
-        await node.SaysAsync("which ended as Failed (");
+        await File.WriteAllTextAsync(file, "\n@every 1s printf 'no line end'; exit 3\n");
+        await node.SaysAsync("ended as Failed (");
 
-        Assert.Matches(@"(?s)hello from 54321.*Failed \([^)]*code 3\)", node.Out);
+        var ended = Assert.Single(Records().Where(record => $"{record["Outcome"]}" == "Failed").Take(1));
+        Assert.Equal($"3 {file} 2", $"{ended["ExitCode"]} {ended["File"]} {ended["Line"]}");
+        Assert.Equal(
+            [$"{ended["Job"]} started ({file}:2)", $"{ended["Job"]}: no line end", $"{ended["Job"]} ended as Failed (exit code 3)"],
+            Records().Where(record => $"{record["Execution"]}" == $"{ended["Execution"]}").Select(record => $"{record["@m"]}"));
         await node.SaysAsync("dcron is ready");
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}") };
         await Until.SeenAsync("the job has the zone", () => http.GetStringAsync("/api/jobs"), jobs => jobs.Contains("Asia/Tokyo", StringComparison.Ordinal));
+
+        await File.WriteAllTextAsync(file, "0 30 2 * * * * true\n");
+        await node.SaysAsync("the file has no valid line");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/ready")).StatusCode);
+
+        await File.WriteAllTextAsync(file, "# dcron: name=worker overlap=skip\n@every 1s echo at work; sleep 600\n");
+        await node.SaysAsync(": at work");
+        await Until.TrueAsync("it is ready again", async () => (await http.GetAsync("/health/ready")).IsSuccessStatusCode);
+        await new Command("sh", "-c", $"kill $(cat /proc/{node.Id}/task/{node.Id}/children)").OutputAsync();
+        await node.SaysAsync($"is still running ({file}:2)");
+
+        IEnumerable<JsonNode> Records() => node.Out.Split('\n').Where(line => line is ['{', .., '}']).Select(line => JsonNode.Parse(line)!);
     }
 }

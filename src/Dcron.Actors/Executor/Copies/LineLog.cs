@@ -1,0 +1,104 @@
+using System.Collections.Concurrent;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+using Microsoft.Extensions.Logging;
+
+namespace Dcron.Actors.Executor.Copies;
+
+/// <summary>Logs the start, the output and the end of each run of <c>dcrond --crontab</c>, where the log is the main interface. Thread-safe.</summary>
+internal sealed partial class LineLog(ILogger log)
+{
+    // Docker splits longer lines, and with them the JSON.
+    private const int MaxRecordChars = 4000, BytesPerRead = 64 * 1024;
+
+    private static readonly TimeSpan ReadEvery = TimeSpan.FromMilliseconds(100);
+
+    // A log that nobody reads must not hold back the result.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<AttemptId, Source> running = [];
+
+    /// <returns>
+    /// Takes the result, and completes when it is logged. Null: the run is not followed. At the level <c>warning</c>, the output of a failure
+    /// is then copied at its end, like that of any job.
+    /// </returns>
+    public Func<RunEnd, Task>? Begin(Run run)
+    {
+        if (run.Cron?.Logged is not var (file, line) || !log.IsEnabled(LogLevel.Information)) return null;
+        var source = running[run.Attempt.Id] = new Source(run.Attempt.Id, file, line);
+        var ending = new TaskCompletionSource<RunEnd>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var logging = Task.Run(() => WriteAsync(source, run, ending.Task));
+        return async end =>
+        {
+            running.TryRemove(source.Attempt, out _);
+            ending.SetResult(end);
+            await logging.WaitAsync(Patience, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        };
+    }
+
+    /// <summary>A container runtime may kill the process long before its drain ends.</summary>
+    public void ReportStop()
+    {
+        foreach (var source in running.Values)
+        {
+            using var scope = log.BeginScope(source.Fields);
+            StillRunning(log, source.Job, source.File, source.Line);
+        }
+    }
+
+    private async Task WriteAsync(Source source, Run run, Task<RunEnd> ending)
+    {
+        using var scope = log.BeginScope(source.Fields);
+        Started(log, source.Job, source.File, source.Line);
+        var (offset, unfinished, hasEnded) = (0L, "", false);
+        while (!hasEnded)
+        {
+            await ((Task)ending).WaitAsync(ReadEvery, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            hasEnded = ending.IsCompleted;
+            for (; run.Output.Read(offset, BytesPerRead, hasEnded) is { } part && part.Next > offset; offset = part.Next)
+            {
+                var gap = part.Skipped == 0 ? "" : $"\n{OutputNotes.Cut}{part.Skipped} bytes were written too fast to be logged ...]\n";
+                unfinished = WriteLines(source, unfinished + gap + part.Text);
+            }
+        }
+
+        if (unfinished.Length > 0) WriteLines(source, unfinished + '\n');
+        var end = await ending;
+        var level = end.Outcome == Outcome.Succeeded ? LogLevel.Information : LogLevel.Warning;
+        using var result = log.BeginScope(new Dictionary<string, object?> { ["ExitCode"] = end.ExitCode });
+        Ended(log, level, source.Job, $"{end.Outcome}", end.Reason.Length > 0 ? StoredReason.Display(end.Reason) : $"exit code {end.ExitCode}");
+    }
+
+    /// <returns>The start of a line that has not ended yet.</returns>
+    private string WriteLines(Source source, string text)
+    {
+        var rest = text.AsSpan();
+        while (rest[..Math.Min(rest.Length, MaxRecordChars)].IndexOf('\n') is var end && (end >= 0 || rest.Length > MaxRecordChars))
+        {
+            var length = end >= 0 ? end : MaxRecordChars - (char.IsLowSurrogate(rest[MaxRecordChars]) ? 1 : 0);
+            Wrote(log, source.Job, OutputBuffer.Printable(rest[..length].TrimEnd('\r').ToString()));
+            rest = rest[(end >= 0 ? end + 1 : length)..];
+        }
+
+        return rest.ToString();
+    }
+
+    [LoggerMessage(LogLevel.Information, "{Job} started ({File}:{Line})")]
+    private static partial void Started(ILogger log, string job, string file, int line);
+
+    [LoggerMessage(LogLevel.Information, "{Job}: {Output}")]
+    private static partial void Wrote(ILogger log, string job, string output);
+
+    [LoggerMessage("{Job} ended as {Outcome} ({Reason})")]
+    private static partial void Ended(ILogger log, LogLevel level, string job, string outcome, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "{Job} is still running ({File}:{Line}). The node is stopping, and waits for it up to dcron.node.drain-timeout")]
+    private static partial void StillRunning(ILogger log, string job, string file, int line);
+
+    private sealed record Source(AttemptId Attempt, string File, int Line)
+    {
+        public string Job => Attempt.Execution.Job.Value;
+
+        public Dictionary<string, object?> Fields => new() { ["Execution"] = $"{Attempt.Execution}", ["File"] = File, ["Line"] = Line };
+    }
+}
