@@ -34,6 +34,7 @@ internal static class Layouts
         foreach (var file in new DirectoryInfo(cli).GetFiles().Where(file => !File.Exists(Path.Combine(layout, file.Name))))
             file.MoveTo(Path.Combine(layout, file.Name));
         Folders.Delete(cli);
+        if (platform.StartsWith("linux-", StringComparison.Ordinal)) GlibcVersions.Check(layout);
         File.Copy("LICENSE", Path.Combine(layout, "LICENSE"));
         File.WriteAllText(Path.Combine(layout, Notices.FileName), Notices.Of(plan, layout));
         if (!plan.WithConnectors.Contains(platform)) return;
