@@ -42,9 +42,11 @@ function Run {
         Restore-Variables $untuned
         New-Item -ItemType File -Force artifacts/built | Out-Null
     }
-    $adopt = @(if ($IsLinux -or $IsMacOS) { '--config', 'docs/examples/adopt.conf' })
+    $isUnix = $IsLinux -or $IsMacOS
+    $adopt = @(if ($isUnix) { '--config', 'docs/examples/adopt.conf' })
+    $examples = if ($isUnix) { 'docs/examples/crontab' } else { 'docs/examples/windows.crontab' }
     dotnet $Node --config hocon/single.conf @adopt `
-        --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab @Rest
+        --set dcron.data-dir=data --set "dcron.first-start.crontab=$examples" @Rest
     exit $LASTEXITCODE
 }
 

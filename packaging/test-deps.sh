@@ -84,8 +84,9 @@ as_root() {
 }
 
 install_packages() {
-  local packages
-  mapfile -t packages < <(missing_packages)
+  # Without mapfile, which the bash 3.2 of macOS lacks.
+  local package packages=()
+  while IFS= read -r package; do packages+=("$package"); done < <(missing_packages)
   if ((${#packages[@]} == 0)); then return 0; fi
   if ! command -v apt-get >/dev/null; then
     echo "build.sh deps: please install what these Debian packages hold: ${packages[*]}" >&2

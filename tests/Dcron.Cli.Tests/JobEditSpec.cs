@@ -10,7 +10,7 @@ public sealed class JobEditSpec
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
         server.Tag = "\"r3\"";
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/@daily/@hourly/")));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", Replacing("@daily", "@hourly"))));
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.Equal(("PUT /api/jobs/backup", """{"name":"backup","schedule":"@hourly","work":{"kind":"noop"}}"""), server.Requests.Last());
@@ -35,7 +35,7 @@ public sealed class JobEditSpec
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Job) : (412, """{"detail":"The job was changed."}"""));
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/@daily/@hourly/")));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", Replacing("@daily", "@hourly"))));
 
         Assert.Equal((1, "dcron: The job was changed (412)"), (run.ExitCode, run.ErrorLines[0]));
         var file = run.ErrorLines[1].Split(" -f ")[1];
@@ -50,7 +50,7 @@ public sealed class JobEditSpec
         await using var server = await FakeServer.StartAsync(request =>
             request.StartsWith("GET", StringComparison.Ordinal) || ++puts > 1 ? (200, Job) : (400, """{"title":"No","errors":{"schedule":["is odd"]}}"""));
 
-        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => CliRun.With(("VISUAL", "sed -i s/@daily/@daily2/"))(terminal) with { CanAsk = true });
+        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => CliRun.With(("VISUAL", Replacing("@daily", "@daily2")))(terminal) with { CanAsk = true });
 
         Assert.Equal((0, 2), (run.ExitCode, puts));
         Assert.Equal("No (400)\n  schedule: is odd\nEdit again? [Y/n] ", run.Error);
@@ -61,10 +61,17 @@ public sealed class JobEditSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/backup/other/")));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", Replacing("backup", "other"))));
 
         Assert.Equal(2, run.ExitCode);
         Assert.StartsWith("dcron: Job 'backup' cannot be renamed", run.Error);
         Directory.Delete(Path.GetDirectoryName(run.ErrorLines[1].Split(" -f ")[1])!, recursive: true);
+    }
+
+    // The sed of macOS needs the suffix. WindowsSpec has an editor for Windows.
+    private static string Replacing(string old, string replacement)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs sed");
+        return $"sed -i.old s/{old}/{replacement}/";
     }
 }

@@ -9,7 +9,9 @@ namespace Dcron.Runners.Tests.Shell;
 [UnsupportedOSPlatform("windows")]
 public sealed class LaunchSpec
 {
-    private static readonly Account Own = Account.FindNodesOwn()!;
+    public LaunchSpec() => Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix accounts");
+
+    private static Account Own => Account.FindNodesOwn()!;
 
     [Fact]
     public void Gives_a_command_what_cron_gives_it_also_from_a_node_that_has_none_of_it()

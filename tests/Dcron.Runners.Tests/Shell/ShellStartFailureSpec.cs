@@ -66,7 +66,7 @@ public sealed class ShellStartFailureSpec : IDisposable
     [Fact]
     public async Task Says_that_only_root_can_run_as_another_user()
     {
-        Assert.SkipWhen(Environment.UserName == "root", "needs a node that does not run as root");
+        Assert.SkipWhen(Environment.UserName == "root" || !OperatingSystem.IsLinux(), "needs a node that does not run as root");
         await Fails(new ShellWork { Command = "true", User = "root" }, "node n1 does not run as root, so it cannot run a job as 'root'; start it as root");
     }
 

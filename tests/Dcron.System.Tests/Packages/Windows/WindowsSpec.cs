@@ -1,4 +1,8 @@
 using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Documents;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
@@ -37,6 +41,24 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
         var day = await node.Api.GetAsync("/api/night?when=2025-03-30&timezone=Europe/Berlin");
 
         Assert.Equal(("2025-03-29T23:00:00Z", "2025-03-30T22:00:00Z"), ((string?)day["from"], (string?)day["to"]));
+    }
+
+    [Theory]
+    [InlineData("hello", @"Hello from Dcron: execution \S+ on \S+, due 20")]
+    [InlineData("clock", @"\d:\d\d")]
+    [InlineData("version", "Windows")]
+    [InlineData("broken", "Out of coffee")]
+    public async Task Runs_the_examples_of_the_build_script(string name, string output)
+    {
+        var examples = CrontabReader.Read(File.ReadAllText(Repository.PathOf("docs/examples/windows.crontab")), new CrontabOptions());
+        var job = examples.Jobs.Single(line => line.Definition.Name.Value == name).Definition;
+
+        var id = await node.BeginAsync(JsonNode.Parse(JobDocument.ToJson(job))!["work"]!);
+
+        Assert.Empty(examples.Notes);
+        await Until.SeenAsync("its output", () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{id}/output"), text => IsMatch(text, output));
+
+        static bool IsMatch(string text, string pattern) => Regex.IsMatch(text, pattern, RegexOptions.None, Timeout.InfiniteTimeSpan);
     }
 
     [Fact]

@@ -1,0 +1,56 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  # The README's two commands, on each operating system.
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, build: ./build.sh }
+          - { os: macos-latest, build: ./build.sh }
+          - { os: windows-latest, build: powershell -ExecutionPolicy Bypass -File build.ps1 }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - name: Start a node, and run an example job
+        run: |
+          ${{ matrix.build }} run &
+          curl --fail --silent --show-error --retry 300 --retry-delay 2 --retry-all-errors http://127.0.0.1:8080/api/jobs/hello
+          dotnet src/Dcron.Cli/bin/Release/net10.0/dcron.dll run hello --follow
+          curl --fail --silent --show-error --request POST http://127.0.0.1:8080/v1/leave
+          wait
+      - name: Run the quick tests
+        run: ${{ matrix.build }} test
+
+  # The tests need Debian 12's packages, and root's rights to create namespaces.
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install --yes ca-certificates curl git libicu72
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The upgrade tests build earlier releases.
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: git config --global --add safe.directory "$PWD" && .ci/run
