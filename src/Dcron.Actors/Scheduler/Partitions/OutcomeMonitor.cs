@@ -19,6 +19,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     private readonly Dictionary<JobId, (DateTimeOffset Cursor, DateTimeOffset UpdatedAt, DateTimeOffset? Due)> firstDue = [];
     private Dictionary<JobId, DateTimeOffset> symptomSince = [];
     private Dictionary<JobId, JobProblem> problems = [];
+    private bool wasFullPass;
 
     public DateTimeOffset Now { get; private set; }
 
@@ -37,14 +38,19 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         return Check(job);
     }
 
-    /// <summary>One pass over all jobs. Returns the symptoms, as in <see cref="WorkSample.Misses"/>.</summary>
+    /// <summary>Returns the symptoms, as in <see cref="WorkSample.Misses"/>.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Review(DateTimeOffset now)
     {
         (Now, IsSettled) = (now, (now - partition.Since).Duration() >= 2 * times.StallAfter);
         if (firstDue.Count > 2 * partition.Jobs.Count) firstDue.Clear();
         var (since, lasting) = (new Dictionary<JobId, DateTimeOffset>(), new Dictionary<JobId, JobProblem>());
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
-        foreach (var job in partition.Jobs.NotOnTime(now - times.Late, Horizon + times.Late))
+        // Reading every job is bound by memory, so every second pass only follows the symptoms that are known.
+        wasFullPass = !wasFullPass;
+        var jobs = wasFullPass
+            ? partition.Jobs.NotOnTime(now - times.Late, Horizon + times.Late)
+            : symptomSince.Keys.Select(partition.Jobs.Find).OfType<JobState>();
+        foreach (var job in jobs)
         {
             if (Check(job) is not { } problem) continue;
             var first = since[job.Name] = Instants.Earlier(symptomSince.GetValueOrDefault(job.Name, now), now);
