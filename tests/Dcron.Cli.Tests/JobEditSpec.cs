@@ -50,7 +50,8 @@ public sealed class JobEditSpec
         await using var server = await FakeServer.StartAsync(request =>
             request.StartsWith("GET", StringComparison.Ordinal) || ++puts > 1 ? (200, Job) : (400, """{"title":"No","errors":{"schedule":["is odd"]}}"""));
 
-        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => CliRun.With(("VISUAL", Replacing("@daily", "@daily2")))(terminal) with { CanAsk = true });
+        var withEditor = CliRun.With(("VISUAL", Replacing("@daily", "@daily2")));
+        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => withEditor(terminal) with { CanAsk = true });
 
         Assert.Equal((0, 2), (run.ExitCode, puts));
         Assert.Equal("No (400)\n  schedule: is odd\nEdit again? [Y/n] ", run.Error);

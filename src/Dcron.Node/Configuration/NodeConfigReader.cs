@@ -65,7 +65,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         var (journal, history) = (stores.Journal(), stores.History());
         var etcd = stores.Etcd();
         // A file is its node's alone, and another strategy is somebody's wish.
-        var keepsList = roles.Contains(NodeRoles.Scheduler) && journal is null or { IsPostgreSql: true } && Keys.Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
+        var keepsMajority = Keys.Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
+        var keepsList = roles.Contains(NodeRoles.Scheduler) && journal is null or { IsPostgreSql: true } && keepsMajority;
         var findsSeeds = !roles.Contains(NodeRoles.Scheduler) && Keys.Text(KubernetesPods.SelectorKey).Trim().Length > 0;
         var seeds = Seeds(keepsList || findsSeeds);
         var crontab = Keys.FilePath("dcron.first-start.crontab");
@@ -228,7 +229,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         && first == $"akka.tcp://dcron@{Public("hostname", RemotingHostKey)}:{Public("port", RemotingPortKey)}";
 
     // In a container a node is reached by another address than the one that it binds.
-    private string Public(string what, string boundKey) => Keys.Text($"akka.remote.dot-netty.tcp.public-{what}") is { Length: > 0 } given and not "0" ? given : Keys.Text(boundKey);
+    private string Public(string what, string boundKey) =>
+        Keys.Text($"akka.remote.dot-netty.tcp.public-{what}") is { Length: > 0 } given and not "0" ? given : Keys.Text(boundKey);
 
     private IPEndPoint Http()
     {

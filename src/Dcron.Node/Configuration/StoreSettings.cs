@@ -41,7 +41,9 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
     {
         if (needed) managed = ManagedEtcdReader.Read(keys, dataDir);
         if (JournalInEtcd != SnapshotsInEtcd)
-            keys.Complain("akka.persistence.snapshot-store.plugin", "journal and snapshots are in different stores: expected both in SQL or both in etcd", EtcdPlugin("snapshot-store"));
+            keys.Complain(
+                "akka.persistence.snapshot-store.plugin", "journal and snapshots are in different stores: expected both in SQL or both in etcd",
+                EtcdPlugin("snapshot-store"));
         if (JournalInEtcd) return null;
         var store = Fill(JournalSection, "journal.db", "");
         Fill(SnapshotSection, "journal.db", keys.Text($"{JournalSection}.provider-name"));
