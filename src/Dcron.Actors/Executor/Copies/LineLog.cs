@@ -14,7 +14,7 @@ internal sealed partial class LineLog(ILogger log)
     private static readonly TimeSpan ReadEvery = TimeSpan.FromMilliseconds(100);
 
     // A log that nobody reads must not hold back the result.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<AttemptId, Source> running = [];
 
@@ -32,7 +32,7 @@ internal sealed partial class LineLog(ILogger log)
         {
             running.TryRemove(source.Attempt, out _);
             ending.SetResult(end);
-            await logging.WaitAsync(Patience, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await logging.WaitAsync(WriteTimeout, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         };
     }
 
