@@ -66,7 +66,7 @@ internal static class CrontabKeys
 
     private static CronFlavor FlavorOf(SettingsReader keys)
     {
-        var name = keys.Checked(Section + ".flavor", Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]), "auto");
+        var name = keys.Checked(Section + ".flavor", Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]), CronFlavor.Debian.Name);
         return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? CronFlavor.Detect(ReadOsRelease());
     }
 

@@ -11,6 +11,14 @@ public sealed class CrontabKeysSpec : IDisposable
     [Fact]
     public void Watches_nothing_by_default() => Assert.False(loading.Load().Crontabs.WatchesAny);
 
+    // On a cronie system, detection would start files that an existing node has always ignored.
+    [Fact]
+    public void Behaves_like_Debians_cron_unless_another_is_chosen()
+    {
+        Assert.Equal("debian", ConfigLayers.References().Single(setting => setting.Path == "dcron.crontabs.flavor").Text);
+        Assert.Equal("cronie", loading.Set("dcron.crontabs.flavor=cronie").Load().Crontabs.Flavor.Name);
+    }
+
     [Fact]
     public void Makes_paths_absolute_and_warns_about_missing_ones()
     {
