@@ -135,6 +135,25 @@ public sealed class AccidentMatrixSpec
         Assert.Contains(world.Health!.Raised, alert => alert.Subject == Columns[1].Value && alert.Reason == MissReason.NoRecord);
     }
 
+    // Only every second pass reads all jobs.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_symptom_is_found_within_two_passes_and_is_in_every_later_one(int earlierPasses)
+    {
+        using var world = new CrontabWorld();
+        var machine = Start(world);
+        world.Health = null;
+        machine.AreExecutorsFrozen = true;
+        var monitor = world.Scheduler.Partition.Outcomes;
+        for (var pass = 0; pass < earlierPasses; pass++) Assert.Empty(monitor.Review(world.Now));
+        world.Run(60);
+
+        var passes = Enumerable.Range(0, 5).Select(_ => monitor.Review(world.Now)).ToList();
+
+        Assert.All(passes.Skip(1), symptoms => Assert.Contains(symptoms, symptom => symptom.Job == Columns[0]));
+    }
+
     // It ends between two due times, when nothing runs.
     private static Machine Start(CrontabWorld world)
     {
