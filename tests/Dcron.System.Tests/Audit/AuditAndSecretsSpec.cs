@@ -82,6 +82,33 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         }
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", false)]
+    [InlineData("127.0.0.2", true)]
+    public async Task Jobs_and_channels_follow_no_proxy_and_a_failure_names_the_proxy(string host, bool usesProxy)
+    {
+        using var receiver = new WebhookReceiver();
+        var (name, url) = ($"proxy-{host[^1]}", $"{receiver.Address}".Replace("127.0.0.1", host, StringComparison.Ordinal));
+        await Process.PutJobAsync(name, new { schedule = "@manually", work = new { kind = "http", url } });
+        await node.DcronAsync(node.Admin, "channel", "set", name, "type=webhook", $"url={url}", "jobs=none");
+
+        var ended = await node.One.EndOfAsync(await node.DcronAsync(node.Admin, "job", "run", name));
+        var tested = await CliRun.OfAsync(["channel", "test", name], "", $"{Process.Http.BaseAddress}", CliRun.With(("DCRON_TOKEN", node.Admin)));
+
+        Assert.Equal(usesProxy ? 0 : 2, receiver.Taken.Count);
+        Assert.All([ended.GetRawText(), tested.Out + tested.Error], text => Assert.Equal(usesProxy, text.Contains($"the proxy {node.Proxy}")));
+    }
+
+    [Fact]
+    public void Only_the_account_of_the_node_can_read_its_databases()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix permissions");
+        var files = new DirectoryInfo(node.Data).GetFiles("*.db*");
+
+        Assert.Superset(new HashSet<string> { "audit.db", "history.db", "journal.db" }, files.Select(file => file.Name).ToHashSet());
+        Assert.DoesNotContain(files, file => file.UnixFileMode != (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+    }
+
     [Fact]
     public async Task What_the_node_forbids_does_not_run_for_an_administrator_and_is_not_tried_again()
     {

@@ -17,12 +17,17 @@ public sealed class AuditedNode : IAsyncLifetime
 
     public string Data => Path.Combine(One.Directory, "data");
 
+    /// <summary>Nothing listens there. The node's <c>no_proxy</c> exempts 127.0.0.1, but not 127.0.0.2.</summary>
+    public string Proxy { get; } = $"127.0.0.1:{FreePorts.Next()}";
+
     public string Admin { get; private set; } = "";
 
     public async ValueTask InitializeAsync()
     {
         await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Path.Combine(Data, "secrets")).FullName, "db"), FromFile + "\n");
         One.Environment["DCRON_SECRET_API_KEY"] = FromVariable;
+        One.Environment["http_proxy"] = $"http://{Proxy}";
+        One.Environment["no_proxy"] = "127.0.0.0/31";
         Admin = AdminTokenFile.Write(Data, fingerprint: null);
         await One.InitializeAsync();
         One.Process.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Admin);

@@ -42,6 +42,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         await ReplaceAsync(today, cluster.Worker, last);
         await cluster.AssertWorksAsync(scheduler: first, first, last);
         await last.DoctorSaysAsync($"{OldRelease.Third.Version} on a", "Storage format 3");
+        await AssertNewRequestsSuitAnOlderSchedulerAsync(last);
 
         await ReplaceAsync(today, [.. cluster.Schedulers.SkipLast(1).Reverse()]);
         await cluster.AssertWorksAsync(scheduler: last, first);
@@ -81,6 +82,22 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
             await cluster.UntilHealthyAsync();
             misfires.AddRange(Ticks.Seconds(stopped, Ticks.Now - MisfireSeconds));
         }
+    }
+
+    private static async Task AssertNewRequestsSuitAnOlderSchedulerAsync(Machine upgraded)
+    {
+        const string job = "/api/jobs/disabled";
+        await upgraded.SendAsync(HttpMethod.Put, job, """{"schedule": "@daily", "misfire": {"policy": "all"}, "work": {"kind": "noop"}}""");
+        await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
+        Assert.NotNull((await upgraded.Api.GetAsync(job))["paused"]);
+
+        // That scheduler skips missed due times only by policy, so the policy is changed for the moment of the resume.
+        await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
+        var enabled = await upgraded.Api.GetAsync(job);
+        Assert.Equal((null, "all"), (enabled["paused"], $"{enabled["misfire"]!["policy"]}"));
+
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => upgraded.Api.SendAsync(HttpMethod.Delete, $"{job}/output"));
+        Assert.Contains("Upgrade it first", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Starts a command on every node. It waits for its gate, and then prints the program of its parent, which is the shim.</summary>
