@@ -143,8 +143,7 @@ public static class StoreCheck
     {
         try
         {
-            // SQLite gives its log the permissions of the database.
-            if (store.IsSqlite) PrivateFile.CreateIfMissing(FileOf(store));
+            if (store.IsSqlite) SqliteFiles.Prepare(FileOf(store));
             // Without pooling, so that the next attempt sees a file that was replaced or made writable.
             await using DbConnection connection = store.IsSqlite
                 ? new SqliteConnection(new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString())

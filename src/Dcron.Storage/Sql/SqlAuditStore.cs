@@ -35,7 +35,7 @@ internal sealed class SqlAuditStore : IAuditStore
     public static SqlAuditStore OnSqlite(string dataDir)
     {
         var file = Path.Combine(dataDir, "audit.db");
-        PrivateFile.CreateIfMissing(file);
+        SqliteFiles.Prepare(file);
         var source = SqliteFactory.Instance.CreateDataSource(new SqliteConnectionStringBuilder { DataSource = file }.ToString());
         return new(source, file, "PRAGMA journal_mode = WAL", "text");
     }

@@ -1,0 +1,29 @@
+using System.Runtime.InteropServices;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>Makes a database private and its commits durable.</summary>
+internal static unsafe partial class SqliteFiles
+{
+    private const string Library = "e_sqlite3";
+
+    /// <summary>Call it before the file is opened.</summary>
+    public static void Prepare(string file)
+    {
+        // SQLite gives its log the permissions of the database.
+        PrivateFile.CreateIfMissing(file);
+        // On macOS, fsync leaves data in the drive's cache; other systems ignore fullfsync. It is a setting of each connection, and
+        // Akka.Persistence.Sql opens its own, so SQLite applies it to all.
+        if (sqlite3_auto_extension(&OnOpen) != SQLitePCL.raw.SQLITE_OK) throw new IOException("SQLite could not enable fullfsync");
+    }
+
+    [UnmanagedCallersOnly]
+    private static int OnOpen(nint connection, nint error, nint api) => sqlite3_exec(connection, "PRAGMA fullfsync = ON", 0, 0, 0);
+
+    [LibraryImport(Library)]
+    private static partial int sqlite3_auto_extension(delegate* unmanaged<nint, nint, nint, int> onOpen);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int sqlite3_exec(nint connection, string sql, nint callback, nint argument, nint error);
+}
