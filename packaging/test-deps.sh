@@ -53,7 +53,10 @@ missing_packages() {
   fi
   if wanted Dcron.System.Tests; then
     command -v umoci >/dev/null || echo umoci
+    [[ -x /usr/sbin/runc ]] || command -v runc >/dev/null || echo runc
     command -v groff >/dev/null || echo groff-base
+  fi
+  if wanted Dcron.System.Tests platforms; then
     [[ $(uname -m) != x86_64 ]] || command -v wine >/dev/null || printf '%s\n' wine wine64
   fi
   if wanted Dcron.Runners.Tests platforms; then
@@ -152,8 +155,8 @@ fetch_powershell() {
 }
 
 install_packages
+if wanted Dcron.System.Tests platforms; then fetch_powershell; fi
 if wanted Dcron.System.Tests; then
-  fetch_powershell
   fetch_crontabs
   fetch_postfix
   # The tests that need it try again, and say why it fails.

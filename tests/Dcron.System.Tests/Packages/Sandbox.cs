@@ -12,12 +12,11 @@ internal sealed class Sandbox : IAsyncDisposable
     private string? first;
 
     /// <param name="fill">A shell command that puts the machine's files into the working folder.</param>
-    /// <param name="user">As <c>uid:gid</c>.</param>
     /// <param name="environment">Arguments of env, for all that runs there.</param>
-    public Sandbox(string fill, string user, string[] environment, params string[] program)
+    public Sandbox(string fill, string[] environment, params string[] program)
     {
         // These settings make short-lived programs cheaper: see tune_runtime in build.sh.
-        within = ["chroot", $"--userspec={user}", ".", "/usr/bin/env", "-i", .. environment, "DOTNET_TieredPGO=0", "DOTNET_EnableWriteXorExecute=0"];
+        within = ["chroot", ".", "/usr/bin/env", "-i", .. environment, "DOTNET_TieredPGO=0", "DOTNET_EnableWriteXorExecute=0"];
         First = new Command("bash", [Repository.PathOf("tests/Dcron.System.Tests/Packages/sandbox.sh"), scratch.Folder, fill, .. within, .. program]).Start();
     }
 

@@ -36,6 +36,6 @@ internal static class DebianMachine
             cp '{await Packed.PackageAsync($"dcron-connectors_*_{architecture}.deb")}' media/connectors.deb
             cp '{await Packed.PackageAsync($"dcron-cron_*_{architecture}.deb")}' media/dcron-cron.deb
             {more}
-            """, "0:0", OfRoot, program);
+            """, OfRoot, program);
     }
 }

@@ -3,48 +3,77 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Image;
 
-/// <summary>umoci unpacks the image, and checks its digests. It then runs as its configuration says, but for the user.</summary>
+/// <summary>umoci unpacks the image and checks its digests, and runc runs it.</summary>
 public sealed class ImageSpec
 {
     [Fact]
-    public async Task Runs_jobs_as_any_user_tells_its_health_and_stops_in_order()
+    public async Task Runs_a_mounted_crontab_as_its_own_user_and_a_secured_node_as_any_other()
     {
         Sandbox.SkipUnlessPossible();
         using var layout = new Scratch(inMemory: true);
         await new Command("tar", "-xf", await Packed.PackageAsync("dcron-*.oci.tar"), "-C", layout.Folder).OutputAsync();
         var image = Read("manifest.json")[0]!;
         var config = Read((string)image["Config"]!)["config"]!;
-        var health = string.Join(' ', Texts(config["Healthcheck"]!["Test"]).Skip(1));
-        var entry = string.Join(' ', Texts(config["Entrypoint"]));
-        Assert.Equal("10001:10001", (string?)config["User"]);
+        string[] health = [.. config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().Skip(1)];
+        using var unpacked = new Scratch();
+        var bundle = unpacked.PathOf("bundle");
+        await new Command("umoci", "unpack", "--image", $"{layout.Folder}:{image["RepoTags"]![0]}", bundle).OutputAsync();
+        // A container engine provides this file.
+        await File.WriteAllTextAsync(Path.Combine(bundle, "rootfs/etc/hosts"), "127.0.0.1 localhost\n");
 
-        await using var container = new Sandbox(
-            $"umoci raw unpack --image '{layout.Folder}:{image["RepoTags"]![0]}' unpacked; mv unpacked/* .",
-            "54321:54321", [$"--chdir={config["WorkingDir"]}", .. Texts(config["Env"])],
-            "sh", "-c", $"until [ -e /tmp/go ]; do sleep 0.2; done; exec {entry}");
-        await container.FailAsync(health);
-        var init = Manual.Blocks("docs/start/installation.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal))
-            .Split(" init ")[1];
-        await container.DoAsync($"{entry} init {init.Split('\n')[0]}\ntouch /tmp/go");
-        await container.First.SaysAsync("dcron is ready");
-        await container.UntilAsync($"{health}; dcron job list");
+        await RunCrontabAsync(bundle, health, (string)config["StopSignal"]!);
+        await RunSecuredNodeAsync(bundle, health);
 
-        var output = await container.DoAsync("""
+        JsonNode Read(string file) => JsonNode.Parse(File.ReadAllText(layout.PathOf(file)))!;
+    }
+
+    private static async Task RunCrontabAsync(string bundle, string[] health, string stopSignal)
+    {
+        await using var container = new Container(bundle);
+        var crontab = Path.Combine(container.App, "crontab");
+        await File.WriteAllTextAsync(crontab, "not a crontab\n");
+        var node = await container.StartAsync("--crontab", "/app/crontab");
+        await node.SaysAsync("dcron is ready");
+        Assert.Equal(1, (await container.Exec(health).RunAsync()).ExitCode);
+
+        await File.WriteAllTextAsync(crontab, """
+            # dcron: overlap=skip
+            @every 1s echo "user $(id -u) under $(cat /proc/1/comm)"; touch /usr/file; until [ -e /tmp/go ]; do sleep 0.2; done; echo drained
+
+            """);
+        await node.SaysAsync("user 10001 under dcrond");
+        await node.SaysAsync("Read-only file system");
+        await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
+
+        // Process 1 inherits the orphan. A zombie would keep its entry in /proc.
+        var orphan = (await container.Exec("sh", "-c", "sleep 0.3 >/dev/null 2>&1 & echo $!").OutputAsync()).Trim();
+        await Until.SeenAsync("the orphan to be reaped", container.Exec("test", "-e", $"/proc/{orphan}").RunAsync, ended => ended.ExitCode == 1);
+
+        await container.SignalAsync(stopSignal);
+        await node.SaysAsync("is still running (/app/crontab:2)");
+        await container.Exec("touch", "/tmp/go").RunAsync();
+        var ended = await node.EndAsync();
+        Assert.True(ended.ExitCode == 0, ended.Said);
+        Assert.Matches("(?s)drained.*dcrond has stopped", ended.Output);
+    }
+
+    private static async Task RunSecuredNodeAsync(string bundle, string[] health)
+    {
+        await using var container = new Container(bundle, user: 54321);
+        var manual = Manual.Blocks("docs/start/installation.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal));
+        var init = await (await container.StartAsync(["init", .. manual.Split(" init ")[1].Split('\n')[0].Split(' ')])).EndAsync();
+        Assert.True(init.ExitCode == 0, init.Said);
+        await (await container.StartAsync()).SaysAsync("dcron is ready");
+        await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
+
+        var output = await container.Exec("bash", "-ec", """
             dcron crontab import - <<'END'
             CRON_TZ=Asia/Tokyo
             # dcron: name=look
             0 4 29 2 * id -u; TZ=Asia/Tokyo date -d @0 | awk '{ print $4, $5 }'; openssl verify /usr/share/ca-certificates/mozilla/ISRG_Root_X1.crt
             END
             dcron job run look --follow
-            """);
+            """).OutputAsync();
         Assert.Matches("54321\n09:00:00 JST\n.*: OK", output);
-
-        var ended = await container.StopAsync("TERM");
-        Assert.True(ended.ExitCode == 0, ended.Said);
-        Assert.Matches("dcrond has stopped", ended.Output);
-
-        JsonNode Read(string file) => JsonNode.Parse(File.ReadAllText(layout.PathOf(file)))!;
     }
-
-    private static IEnumerable<string> Texts(JsonNode? list) => list!.AsArray().GetValues<string>();
 }
