@@ -52,7 +52,7 @@ function Run {
 
 # Dcron.Suite builds and runs the tests. It has an output directory of its own, because it builds the solution that it is part of.
 function Test {
-    if ("$Rest" -cin 'vm', 'platforms', 'cron') { Test-OnLinux }
+    if ("$Rest" -cin 'vm', 'platforms', 'cron', 'kubernetes') { Test-OnLinux }
     Set-RuntimeTuning
     'Building the test runner.'
     dotnet build tests/Dcron.Suite @BuildOptions --artifacts-path artifacts/suite --verbosity quiet

@@ -14,7 +14,8 @@ usage: ./build.sh VERB [arguments]
                        release   the upgrades from older releases; run it before a release
                        vm        install the deb in a Debian guest, and test limits, restarts, an upgrade, a reboot and a power cut
                        platforms run a node of the arm64 build under qemu-user, and one of the musl build
-                       cron      run the same crontabs under Debian's cron and under Dcron, and test the package dcron-cron
+                       cron      compare Dcron with Debian's cron and with cronie, and replace them by package and by archive
+                       kubernetes  apply the manifests to a real API server with its controllers
                        NAME...   every test of the projects whose name contains NAME, system tests included
                      These install the Debian packages that they need, as root or with sudo.
   explore [seconds]  run the quick tests with new seeds, then each simulation and fuzzer for that long (300)
@@ -57,7 +58,7 @@ do_run() {
 
 # Dcron.Suite builds and runs the tests. It has an output directory of its own, because it builds the solution that it is part of.
 do_test() {
-  case "$*" in vm | platforms | cron) exec bash "tests/$1/run.sh" ;; esac
+  case "$*" in vm | platforms | cron | kubernetes) exec bash "tests/$1/run.sh" ;; esac
   tune_runtime
   echo "Building the test runner."
   if ! dotnet build tests/Dcron.Suite "${build_options[@]}" --artifacts-path artifacts/suite --verbosity quiet; then

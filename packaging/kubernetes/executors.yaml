@@ -46,6 +46,9 @@ spec:
               value: localhost
             - name: DCRON__TRUST__CERTIFICATE
               value: /etc/dcron-trust/dcron-executor.pem
+            # For each job. Keep it below the container's limit, at which the kernel kills the node and all its jobs.
+            - name: DCRON__EXECUTOR__LIMITS__MEMORY
+              value: 1536MiB
           ports:
             - { name: remoting, containerPort: 4053 }
             - { name: probes, containerPort: 9464 }

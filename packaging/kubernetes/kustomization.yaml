@@ -1,5 +1,5 @@
 # Three scheduler nodes on your PostgreSQL, and a deployment of executors. See docs/operate/containers.md to get started.
-# The manifests are validated against the API schema, and the containers' commands are tested as processes. They have not been run by a kubelet.
+# The manifests are tested on a real control plane, and the containers' commands are tested as processes. They have not been run by a kubelet.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: dcron

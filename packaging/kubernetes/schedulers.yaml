@@ -7,8 +7,6 @@ spec:
   serviceName: dcron-scheduler
   # The store decides which node forms the cluster.
   podManagementPolicy: Parallel
-  # Long enough for the previous pod's DNS record to expire and for all executors to connect to this pod.
-  minReadySeconds: 40
   selector:
     matchLabels: { app.kubernetes.io/name: dcron, app.kubernetes.io/component: scheduler }
   template:
@@ -60,8 +58,11 @@ spec:
             httpGet: { port: probes, path: /health/live }
             timeoutSeconds: 5
             failureThreshold: 6
+          # The delay paces a rollout: the previous pod's DNS record must expire, and all executors must connect to this pod.
+          # Before Kubernetes 1.34, minReadySeconds has no effect with the policy Parallel.
           readinessProbe:
             httpGet: { port: https, scheme: HTTPS, path: /health/ready }
+            initialDelaySeconds: 60
             periodSeconds: 5
             timeoutSeconds: 5
           # No CPU limit: a throttled node starts jobs late and may be mistaken for a dead one.

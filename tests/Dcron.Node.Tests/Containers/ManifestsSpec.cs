@@ -20,6 +20,8 @@ public sealed class ManifestsSpec
         var executor = await CheckAsync(Executor, $"{All<V1Deployment>().Single().Name()}-6f7d9c5b8-x2x7k");
 
         Assert.True(executor is { FindsSeeds: true, StandsAlone: false, Roles: ["executor"] });
+        var memory = Executor.Spec.Containers[0].Resources.Limits["memory"].ToInt64();
+        Assert.InRange(executor.Hocon.GetByteSize("dcron.executor.limits.memory")!.Value, 1, memory * 3 / 4);
         Assert.Equal(3, set.Spec.Replicas);
         Assert.True(All<V1Service>().Single(service => service.Name() == set.Spec.ServiceName).Spec is { ClusterIP: "None", PublishNotReadyAddresses: true });
         for (var i = 0; i < set.Spec.Replicas; i++)

@@ -27,7 +27,7 @@ public sealed class BuildScriptSpec : IDisposable
         string[] lines =
         [
             .. verbs, "run -c 'my node.conf' -v", "test Core Node", "test all", "test release", "test vm", "test platforms", "test cron",
-            "explore 7", "bench peers", "pack win-x64",
+            "test kubernetes", "explore 7", "bench peers", "pack win-x64",
             "help", "nonsense", "",
         ];
         var calls = (from code in new[] { 0, 3 } from line in lines select (Code: code, Line: line)).ToList();
