@@ -21,11 +21,12 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
     public async Task Follows_its_file_and_TZ_and_logs_output_and_failures()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
-        var (file, ports) = (Path.Combine(folder, "crontab"), FreePorts.Next(2));
+        var (file, ports) = (Path.Combine(folder, "crontab"), FreePorts.Next(3));
         await File.WriteAllTextAsync(file, "broken\n@reboot echo $GREETING from $(id -u)");
         await using var node = new Command(
             "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", Container, "sh", Path.GetDirectoryName(TestNode.Program)!,
-            "--crontab", "crontab", "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}")
+            "--crontab", "crontab", "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}",
+            "--set", $"dcron.probes.port={ports[2]}")
         {
             Folder = folder,
             Variables = new() { ["TZ"] = "Asia/Tokyo", ["GREETING"] = "hello", ["HOME"] = "/", ["TMPDIR"] = Path.Combine(folder, "tmp") },
@@ -47,11 +48,14 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
 
         await File.WriteAllTextAsync(file, "0 30 2 * * * * true\n");
         await node.SaysAsync("the file has no valid line");
+        var probe = $"http://127.0.0.1:{ports[2]}/health/ready";
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/ready")).StatusCode);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync(probe)).StatusCode);
 
         await File.WriteAllTextAsync(file, "# dcron: name=worker overlap=skip\n@every 1s echo at work; sleep 600\n");
         await node.SaysAsync(": at work");
         await Until.TrueAsync("it is ready again", async () => (await http.GetAsync("/health/ready")).IsSuccessStatusCode);
+        await Until.TrueAsync("the probe port is ready", async () => (await http.GetAsync(probe)).IsSuccessStatusCode);
         await new Command("sh", "-c", $"kill $(cat /proc/{node.Id}/task/{node.Id}/children)").OutputAsync();
         await node.SaysAsync($"is still running ({file}:2)");
 

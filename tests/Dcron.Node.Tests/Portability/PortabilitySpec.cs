@@ -1,0 +1,29 @@
+using Dcron.Pack;
+
+namespace Dcron.Node.Tests.Portability;
+
+public sealed class PortabilitySpec
+{
+    // Neither Debian nor conda-forge has the bash 3.2 of macOS, so this looks for what bash 4 and 5 added, and for GNU-only options.
+    private const string NotOnMacOs = @"\b(mapfile|readarray|coproc|EPOCH\w+|BASHPID|nproc|realpath|flock)\b|(declare|local) -[a-zA-Z]*[Angl]|\|&|&>>|;;?&"
+        + @"|\$\{\w+(\[[^]]*\])?([,^]|@[A-Za-z])|\[-[0-9]+\]|\[\[ -v |wait -n|globstar|\{\w+\}[<>]|sed -i|readlink -f|grep -\w*P|stat -c";
+
+    [Theory]
+    [InlineData("build.sh")]
+    [InlineData("packaging/test-deps.sh")]
+    public void The_scripts_of_the_README_use_nothing_that_macOS_lacks(string script) => Assert.All(
+        File.ReadLines(Repository.PathOf(script)).Where(line => !line.TrimStart().StartsWith('#')), line => Assert.DoesNotMatch(NotOnMacOs, line));
+
+    [Theory]
+    [InlineData("2.34", false)]
+    [InlineData("2.4", false)]
+    [InlineData("2.38", true)]
+    public void Packing_refuses_a_library_that_needs_a_later_glibc(string version, bool isRefused)
+    {
+        using var loading = new Loading().Write("libnative.so", $"\0GLIBC_2.2.5\0GLIBC_{version}\0");
+
+        var refusal = Record.Exception(() => GlibcVersions.Check(loading.Folder));
+
+        Assert.Equal(isRefused, refusal?.Message.Contains($"libnative.so needs glibc {version}", StringComparison.Ordinal) == true);
+    }
+}
