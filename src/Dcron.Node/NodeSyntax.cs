@@ -2,7 +2,6 @@ using System.Collections;
 using System.CommandLine;
 using Dcron.ManPages;
 using Dcron.Node.Setup;
-using Dcron.Node.Windows;
 
 namespace Dcron.Node;
 

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# ./build.sh test cron: compares Dcron with Debian's cron, and tests the package dcron-cron. Needs root on Debian 12.
+# ./build.sh test cron: compares Dcron with Debian's cron and cronie, and replaces them by package and by archive.
+# Needs root on Debian 12.
 # Both run in throwaway roots, so the machine's own cron, accounts and PAM settings stay as they are.
-# DCRON_PACKAGES names a directory that already holds the debs, such as artifacts/packages.
+# DCRON_PACKAGES names a directory that already holds the debs and the archive, such as artifacts/packages.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 mkdir -p artifacts/cron
@@ -16,13 +17,15 @@ suite() {
   skipped=$((skipped + $(grep -ac '^skipped ' "$log" || true)))
 }
 
-package() {
-  [[ -n ${DCRON_PACKAGES:-} ]] || ./build.sh pack "linux-$(dpkg --print-architecture | sed s/amd/x/)" || return
-  bash tests/cron/package.sh "${DCRON_PACKAGES:-artifacts/packages}"
-}
-
 ./build.sh deps cron-suite
-suite differential bash tests/cron/differential.sh
-suite package package
+[[ -n ${DCRON_PUBLISHED:-} ]] || ./build.sh publish
+[[ -n ${DCRON_PACKAGES:-} ]] || ./build.sh pack "linux-$(dpkg --print-architecture | sed s/amd/x/)"
+export DCRON_PUBLISHED=${DCRON_PUBLISHED:-artifacts}
+packages=${DCRON_PACKAGES:-artifacts/packages}
+for cron in debian cronie; do
+  suite "differential-$cron" bash tests/cron/differential.sh "$cron"
+  suite "archive-$cron" bash tests/cron/package.sh "$packages" archive "$cron"
+done
+suite package bash tests/cron/package.sh "$packages"
 echo "$passed passed, $failed failed, $skipped skipped"
 exit $((failed > 0))

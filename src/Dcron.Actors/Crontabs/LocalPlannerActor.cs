@@ -127,9 +127,11 @@ internal sealed class LocalPlannerActor : UntypedActor
     private void PublishProblems(DateTimeOffset now)
     {
         List<string> current = [.. OwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
-        List<string> logged = [.. current, .. scan?.Hints ?? []];
+        var misnamed = crontabs.Misnamed.Select(path => $"{path}: the file does not run: {CrontabReader.IgnoredName}");
+        List<string> logged = [.. current, .. misnamed, .. scan?.Hints ?? []];
         if (crontabs.WhyNoLineRuns is not null) logged.Add("the file has no valid line, so nothing runs and this node is not ready");
         foreach (var problem in logged.Except(problems)) log.Warning("Watched crontabs: {0}", problem);
+        if (crontabs.Problem is not null && current.Count == 0) log.Info("Watched crontabs: all problems are resolved");
         problems = logged;
         crontabs.Problem = current.Count == 0 ? null : NodeProblems.Join(current);
     }

@@ -27,6 +27,9 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     /// <summary>The first problem of a <c>dcrond --crontab</c> file that has no valid line. Null: it has one, or is empty.</summary>
     public string? WhyNoLineRuns => Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
 
+    /// <inheritdoc cref="WatchedCrontabs.Misnamed"/>
+    public ImmutableArray<string> Misnamed => Scan?.Misnamed ?? [];
+
     internal LineLog Lines { get; } = new(log ?? NullLogger.Instance);
 
     /// <summary>Null before the first scan.</summary>

@@ -17,9 +17,19 @@ internal static class NodeChecks
     public static IEnumerable<Finding> OfCron(NodeCrontabs crontabs, bool hidesCause)
     {
         if (crontabs.WhyNoLineRuns is { } why)
-            yield return new("cron", "no-valid-line", Severity.Critical, $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}", "Correct the file.");
-        else if (crontabs.Settings.File is null)
-            yield return Finding.Ok("cron", $"This node runs crontabs as {crontabs.Settings.Flavor.Title} does");
+            return [new("cron", "no-valid-line", Severity.Critical, $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}", "Correct the file.")];
+        if (crontabs.Settings.File is not null) return [];
+
+        var behavior = $"This node runs crontabs as {crontabs.Settings.Flavor.Title} does";
+        if (crontabs.Settings.SuggestedFlavor is { } own)
+        {
+            var remedy = $"Set dcron.crontabs.flavor = {own.Name}, and restart the node.";
+            return [new("cron", "cron-flavor", Severity.Advice, $"{behavior}, but its system has {own.Title}", remedy)];
+        }
+
+        if (crontabs.Misnamed is [] || hidesCause) return [Finding.Ok("cron", behavior)];
+        var skipped = $"{behavior}, and so skips {string.Join(", ", crontabs.Misnamed)}";
+        return [new("cron", "file-skipped", Severity.Advice, skipped, "To run a file, use only letters, digits, '_' and '-' in its name.")];
     }
 
     public static bool IsAway(NodeView node) => node.Status is "unreachable" or "down";

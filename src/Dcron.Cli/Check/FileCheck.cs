@@ -7,6 +7,7 @@ using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Rules;
+using Dcron.Core.Work;
 using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Check;
@@ -47,7 +48,7 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
         foreach (var file in entries)
         {
             if (Directory.Exists(file)) Found.Add(new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument"));
-            else if (IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file))) ReadFile(file);
+            else if (IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)) ReadFile(file);
             else Found.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredName));
         }
     }

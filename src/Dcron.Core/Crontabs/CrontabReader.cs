@@ -49,6 +49,10 @@ public static class CrontabReader
     /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
     public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
+    public static bool IsCronFileName(string name, CronFlavor flavor) => flavor.ReadsAnyName
+        ? name is not (['#' or '.', ..] or [.., '~']) && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew")
+        : IsCronFileName(name);
+
     private static byte[] Normalize(ReadOnlySpan<byte> content)
     {
         try

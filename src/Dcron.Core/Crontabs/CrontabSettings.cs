@@ -15,6 +15,9 @@ public sealed record CrontabSettings
 
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
+    /// <summary>The machine's own cron, if no flavor was chosen and it is not Debian's.</summary>
+    public CronFlavor? SuggestedFlavor { get; init; }
+
     public string Group { get; init; } = "";
 
     public string? Sendmail { get; init; }

@@ -21,6 +21,9 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
     /// <summary>For the log only. See <see cref="WatchedReading.Hints"/>.</summary>
     public ImmutableArray<string> Hints { get; init; } = [];
 
+    /// <summary>The files that are skipped because of their names, except backups and other leftovers.</summary>
+    public ImmutableArray<string> Misnamed { get; init; } = [];
+
     public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 
     /// <summary>The <c>@reboot</c> lines to start now. The marker of this boot is written, so no later scan lists them again.</summary>

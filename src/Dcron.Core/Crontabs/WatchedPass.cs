@@ -195,7 +195,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
             WorkingDirectory = Variable("HOME"),
             Environment = variables,
             User = entry.User ?? file.Account,
-            Pam = file.Pam && !file.IsStandalone,
+            Pam = file.Pam && !file.IsStandalone && (entry.User != "root" || file.Flavor.UsesPamForSystemRoot),
         };
     }
 

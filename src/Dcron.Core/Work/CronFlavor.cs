@@ -2,14 +2,11 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Work;
 
-/// <summary>The differences between the cron daemons that a node can replace. They agree on the lock, and on daylight saving time.</summary>
-public sealed class CronFlavor
+/// <summary>The differences between the cron daemons that a node can replace. They agree on daylight saving time.</summary>
+/// <param name="Name">As in <c>dcron.crontabs.flavor</c>.</param>
+/// <param name="Systems">The IDs in <c>os-release</c> of the systems that ship it.</param>
+public sealed record CronFlavor(string Name, string Title, ImmutableArray<string> Systems)
 {
-    private readonly string[] systems;
-
-    /// <param name="systems">The IDs in <c>os-release</c> of the systems that ship it.</param>
-    private CronFlavor(string name, string title, string[] systems) => (Name, Title, this.systems) = (name, title, systems);
-
     public static readonly CronFlavor Debian = new("debian", "Debian's cron", ["debian"]);
 
     // It is started with -P, and without PAM has the PATH of a systemd service.
@@ -19,22 +16,33 @@ public sealed class CronFlavor
         PrefersPathOfPam = true,
     };
 
-    public static readonly CronFlavor Cronie = new("cronie", "cronie", ["fedora", "rhel", "centos", "amzn", "suse", "arch"])
+    public static readonly CronFlavor Cronie = new("cronie", "cronie", ["fedora", "rhel", "centos", "amzn", "arch"])
     {
         Path = "/usr/bin:/bin:/usr/sbin:/sbin",
         SetsUser = true,
-        PamService = "crond",
+        PassesLocale = true,
+        NeedsHome = true,
+        UsesPamForSystemRoot = false,
+        PamServices = ["crond", "cronie"],
+        Spool = "/var/spool/cron",
         BootMarker = "run/cron.reboot",
         ReadsAnyName = true,
         IgnoresBrokenFile = false,
+        AllowsAllByDefault = false,
+        HidesSpoolHeader = false,
     };
 
-    public static readonly ImmutableArray<CronFlavor> All = [Debian, Ubuntu, Cronie];
+    public static readonly CronFlavor Suse = Cronie with
+    {
+        Name = "suse",
+        Title = "SUSE's cronie",
+        Systems = ["suse"],
+        Spool = "/var/spool/cron/tabs",
+        LockFile = "run/cron.pid",
+        HidesSpoolHeader = true,
+    };
 
-    /// <summary>As in <c>dcron.crontabs.flavor</c>.</summary>
-    public string Name { get; }
-
-    public string Title { get; }
+    public static readonly ImmutableArray<CronFlavor> All = [Debian, Ubuntu, Cronie, Suse];
 
     /// <summary>For a crontab that sets no <c>PATH</c>.</summary>
     public string Path { get; private init; } = "/usr/bin:/bin";
@@ -44,7 +52,22 @@ public sealed class CronFlavor
     /// <summary>It sets <c>USER</c> as well as <c>LOGNAME</c>.</summary>
     public bool SetsUser { get; private init; }
 
-    public string PamService { get; private init; } = "cron";
+    /// <summary>Commands get the daemon's <c>LANG</c>, <c>LANGUAGE</c> and <c>LC_*</c>.</summary>
+    public bool PassesLocale { get; private init; }
+
+    /// <summary>A command that cannot enter its home directory does not start.</summary>
+    public bool NeedsHome { get; private init; }
+
+    /// <summary>Root's lines in system crontabs also get a PAM session.</summary>
+    public bool UsesPamForSystemRoot { get; private init; } = true;
+
+    public ImmutableArray<string> PamServices { get; private init; } = ["cron"];
+
+    /// <summary>The directory of the users' crontabs.</summary>
+    public string Spool { get; private init; } = "/var/spool/cron/crontabs";
+
+    /// <summary>Relative to the root directory.</summary>
+    public string LockFile { get; private init; } = "run/crond.pid";
 
     /// <summary>Exists once the <c>@reboot</c> lines have run. Relative to the root directory.</summary>
     public string BootMarker { get; private init; } = "run/crond.reboot";
@@ -55,12 +78,18 @@ public sealed class CronFlavor
     /// <summary>A syntax error stops the whole file, and not only its line.</summary>
     public bool IgnoresBrokenFile { get; private init; } = true;
 
+    /// <summary>Without <c>cron.allow</c> and <c>cron.deny</c>, every user may have a crontab.</summary>
+    public bool AllowsAllByDefault { get; private init; } = true;
+
+    /// <summary>Its <c>crontab</c> command expects three header lines in a user's file, and does not show them.</summary>
+    public bool HidesSpoolHeader { get; private init; } = true;
+
     /// <summary>A system's own ID comes before those that it is like. An unknown system gets Debian's.</summary>
     /// <param name="osRelease">The text of <c>/etc/os-release</c>.</param>
     public static CronFlavor Detect(string osRelease)
     {
         var fields = osRelease.Split('\n', StringSplitOptions.TrimEntries).Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
         var ids = fields["ID"].Concat(fields["ID_LIKE"]).SelectMany(value => value.Trim('"', '\'').Split(' '));
-        return ids.SelectMany(id => All.Where(flavor => flavor.systems.Contains(id))).FirstOrDefault(Debian);
+        return ids.SelectMany(id => All.Where(flavor => flavor.Systems.Contains(id))).FirstOrDefault(Debian);
     }
 }

@@ -11,6 +11,7 @@ namespace Dcron.Node.Configuration;
 internal static class CrontabKeys
 {
     public const string FileKey = Section + ".file";
+    public const string FlavorKey = Section + ".flavor";
 
     private const string Section = "dcron.crontabs";
     private const string SystemKey = Section + ".system";
@@ -18,12 +19,15 @@ internal static class CrontabKeys
 
     public static CrontabSettings Read(SettingsReader keys, ImmutableArray<string> roles, List<string> warnings)
     {
+        var flavor = keys.Text(FlavorKey).Length == 0 ? null : FlavorOf(keys);
         var read = new CrontabSettings
         {
             System = [.. keys.Each(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct()],
             Spool = PathAt(SpoolKey),
             File = PathAt(FileKey),
-            Flavor = FlavorOf(keys),
+            // Detection as the default would start files that an existing node has always ignored.
+            Flavor = flavor ?? CronFlavor.Debian,
+            SuggestedFlavor = flavor is null && SystemCron.Detect().Flavor is var own && own != CronFlavor.Debian ? own : null,
             Group = keys.Text(Section + ".group"),
             Sendmail = PathAt(Section + ".sendmail"),
         };
@@ -66,20 +70,8 @@ internal static class CrontabKeys
 
     private static CronFlavor FlavorOf(SettingsReader keys)
     {
-        var name = keys.Checked(Section + ".flavor", Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]), CronFlavor.Debian.Name);
-        return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? CronFlavor.Detect(ReadOsRelease());
-    }
-
-    private static string ReadOsRelease()
-    {
-        try
-        {
-            return Array.Find(["/etc/os-release", "/usr/lib/os-release"], File.Exists) is { } file ? File.ReadAllText(file) : "";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
+        var name = keys.Checked(FlavorKey, Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]), CronFlavor.Debian.Name);
+        return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? SystemCron.Detect().Flavor;
     }
 
     // Another user could have created it first.

@@ -59,16 +59,19 @@ internal static class InitVerb
 
         call.Out.WriteLine($"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}.");
         if (ofStore is not null) call.Out.WriteLine(ofStore);
-        if (config.Journal is { IsSqlite: true })
+        if (config.Journal is { IsSqlite: true } && !call.StartsNode)
             call.Out.WriteLine(
                 "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover.");
-        else if (ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left) call.Out.WriteLine(left);
+        else if (config.Journal is not { IsSqlite: true } && ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left) call.Out.WriteLine(left);
         draft.TellOfAccount(config);
         call.Out.WriteLine($"""
 
             Administrator token (shown only once):
               {token}
             {CliContext.Add(call.Environment, config, cluster.Id, token)}
+            """);
+        if (call.StartsNode) return;
+        call.Out.WriteLine($"""
 
             Next:
               Start the node:           {draft.StartLine}

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
+using Dcron.Core.Work;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
@@ -16,7 +17,11 @@ namespace Dcron.Node.Setup;
 
 /// <summary>What <c>init</c>, <c>join</c> and <c>admin-token</c> are called with.</summary>
 /// <param name="Options">Each <c>path=value</c>.</param>
-internal sealed record SetupCall(string[] Files, string[] Options, string[] Addresses, IDictionary Environment, TextWriter Out, TimeProvider Clock);
+internal sealed record SetupCall(string[] Files, string[] Options, string[] Addresses, IDictionary Environment, TextWriter Out, TimeProvider Clock)
+{
+    /// <summary>The caller starts the node, so the user needs no next steps.</summary>
+    public bool StartsNode { get; init; }
+}
 
 /// <summary>The settings of a node that is being set up. Nothing is written before <see cref="Commit"/>.</summary>
 internal sealed class NodeDraft
@@ -24,7 +29,6 @@ internal sealed class NodeDraft
     private const string Origin = "setup";
     private const string InsecureKey = "dcron.security.allow-insecure";
     private const string OrphansKey = "dcron.executor.orphans";
-    private const string ServiceFolder = "/var/lib/dcron";
 
     // A new node gets other values than the defaults for these, so a file that asks for the default has made a choice.
     private static readonly string[] ChosenForNewNodes = [OrphansKey, InheritedVariables.Key];
@@ -53,7 +57,7 @@ internal sealed class NodeDraft
     public ImmutableArray<string>? Roles => settings.Find(TrustSettings.RolesKey)?.List;
 
     /// <summary>How to start the node, for people.</summary>
-    public string StartLine => DataDir == ServiceFolder ? "systemctl start dcrond" : $"dcrond --config {Quoted(NodeFile.In(DataDir))}";
+    public string StartLine => DataDir == ServiceUnit.DataDir ? "systemctl start dcrond" : $"dcrond --config {Quoted(NodeFile.In(DataDir))}";
 
     public static string Quoted(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
 
@@ -132,6 +136,8 @@ internal sealed class NodeDraft
     {
         var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.In(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         if (!Has(InheritedVariables.Key) && !HasRunBefore()) Set(InheritedVariables.Key, InheritedVariables.Minimal);
+        if (!Has(CrontabKeys.FlavorKey) && !HasRunBefore() && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
+            Set(CrontabKeys.FlavorKey, cron.Name);
         if (!Has(OrphansKey) && config.Has(NodeRoles.Executor) && !OperatingSystem.IsWindows()) Set(OrphansKey, "adopt");
         PrivateFile.CreateFolder(DataDir);
         if (Directory.Exists(folder))

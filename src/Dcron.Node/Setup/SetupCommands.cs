@@ -68,7 +68,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         return command;
     }
 
-    private static StartException? Explain(Exception e) => e switch
+    public static StartException? Explain(Exception e) => e switch
     {
         StartException start => start,
         ConfigException wrong => new(NodeExitCode.Configuration, $"invalid configuration:\n  {string.Join("\n  ", wrong.Problems)}"),

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text;
+using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
@@ -29,7 +30,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
             // The node knows a caller only by its id, and so would change the wrong crontab for a second name of that id.
             if (caller.Uid != 0 && owner.Name != caller.Name) throw new CrontabException("must be privileged to use -u");
             SpoolAccess spool = caller.Uid == 0
-                ? request => Task.FromResult(new SpoolFolder(TimeProvider.System).Perform(owner, request))
+                ? request => Task.FromResult(FolderOf(SystemCron.Detect()).Perform(owner, request))
                 : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
             await new CrontabProgram(arguments, caller, owner, spool).PerformAsync();
             return 0;
@@ -40,6 +41,8 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
             return (e as CrontabException)?.ExitCode ?? 1;
         }
     }
+
+    private static SpoolFolder FolderOf(SystemCron cron) => new(TimeProvider.System, cron.Spool) { WritesHeader = cron.Flavor.HidesSpoolHeader };
 
     private Task PerformAsync() => arguments.Operation switch { 'l' => ListAsync(), 'e' => EditAsync(), 'r' => RemoveAsync(), _ => ReplaceAsync() };
 

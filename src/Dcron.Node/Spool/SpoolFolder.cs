@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
@@ -6,11 +7,15 @@ namespace Dcron.Node.Spool;
 /// <summary>The users' crontabs and the rules for changing them. Used by the node, and by root's <c>crontab</c> command.</summary>
 /// <param name="rules">The folder of <c>cron.allow</c> and <c>cron.deny</c>.</param>
 [SupportedOSPlatform("linux")]
-internal sealed class SpoolFolder(TimeProvider clock, string folder = SpoolFolder.OfCron, string rules = "/etc")
+internal sealed class SpoolFolder(TimeProvider clock, string folder, string rules = "/etc")
 {
-    public const string OfCron = "/var/spool/cron/crontabs";
-
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <inheritdoc cref="CronFlavor.AllowsAllByDefault"/>
+    public bool AllowsAllByDefault { get; init; } = true;
+
+    /// <inheritdoc cref="CronFlavor.HidesSpoolHeader"/>
+    public bool WritesHeader { get; init; } = true;
 
     /// <summary>Blocks on the file system.</summary>
     public SpoolMessage Perform(Account owner, SpoolMessage request)
@@ -34,7 +39,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder = SpoolFolde
         }
     }
 
-    private bool IsAllowed(string user) => user == "root" || (Lists("cron.allow", user) ?? Lists("cron.deny", user) != true);
+    private bool IsAllowed(string user) => user == "root" || (Lists("cron.allow", user) ?? !Lists("cron.deny", user) ?? AllowsAllByDefault);
 
     // Null: the file does not exist. One that cannot be read throws, and so admits nobody.
     private bool? Lists(string name, string user)
@@ -73,7 +78,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder = SpoolFolde
                 File.SetUnixFileMode(file.SafeFileHandle, OwnerOnly);
                 if (Account.NodeIsRoot && LibC.fchown((int)file.SafeFileHandle.DangerousGetHandle(), owner.Uid, CommandCalls.FindGroup("crontab") ?? 0) != 0)
                     throw new IOException($"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota.");
-                file.Write(CrontabContent.WithHeader(content, clock.GetLocalNow()));
+                file.Write(WritesHeader ? CrontabContent.WithHeader(content, clock.GetLocalNow()) : content);
                 file.Flush(flushToDisk: true);
             }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 using ILogger = Serilog.ILogger;
 
@@ -34,8 +35,13 @@ internal sealed class SpoolServer : IAsyncDisposable
     }
 
     /// <returns>Null: the node does not watch cron's own spool, or cannot listen, which is logged.</returns>
-    public static SpoolServer? Start(CrontabSettings settings, ILogger log, TimeProvider clock) =>
-        OperatingSystem.IsLinux() && settings.Spool?.TrimEnd('/') == SpoolFolder.OfCron ? Start(SocketPath, new SpoolFolder(clock), log, clock) : null;
+    public static SpoolServer? Start(CrontabSettings settings, ILogger log, TimeProvider clock)
+    {
+        if (!OperatingSystem.IsLinux() || settings.Spool is not { } spool) return null;
+        if (spool != CronFlavor.Debian.Spool && spool != settings.Flavor.Spool) return null;
+        var folder = new SpoolFolder(clock, spool) { AllowsAllByDefault = settings.Flavor.AllowsAllByDefault, WritesHeader = settings.Flavor.HidesSpoolHeader };
+        return Start(SocketPath, folder, log, clock);
+    }
 
     [SupportedOSPlatform("linux")]
     public static SpoolServer? Start(string path, SpoolFolder spool, ILogger log, TimeProvider clock)

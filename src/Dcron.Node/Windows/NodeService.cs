@@ -22,7 +22,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
 
     public int RunToEnd()
     {
-        (ServiceName, CanShutdown, AutoLog) = (ServiceCommands.DefaultName, true, false);
+        (ServiceName, CanShutdown, AutoLog) = (Supervision.DefaultName, true, false);
         Run(this);
         return ExitCode;
     }

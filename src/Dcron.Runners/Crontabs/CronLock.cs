@@ -9,12 +9,12 @@ namespace Dcron.Runners.Crontabs;
 /// The flock by which cron daemons exclude each other, and cron's <c>@reboot</c> marker. cron writes its pid into the locked file. Dcron leaves
 /// it empty, which shows who held it last, and keeps cron's init script from signalling the node.
 /// </summary>
-internal sealed partial class CronLock(CrontabMachine machine) : IDisposable
+internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor) : IDisposable
 {
     private const int WouldBlock = 11; // EWOULDBLOCK
     private const int ExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
 
-    private readonly string path = Path.Join(machine.Root, "run/crond.pid");
+    private readonly string path = Path.Join(machine.Root, flavor.LockFile);
     private SafeFileHandle? held;
     private bool cronHasRun;
 
@@ -57,7 +57,7 @@ internal sealed partial class CronLock(CrontabMachine machine) : IDisposable
     }
 
     /// <summary>Whether this call created the marker, so that nobody has run the <c>@reboot</c> lines since the boot.</summary>
-    public bool ClaimReboot(CronFlavor flavor)
+    public bool ClaimReboot()
     {
         var marker = Path.Join(machine.Root, flavor.BootMarker);
         try

@@ -65,7 +65,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before) => now.CronHasRun || !now.RebootLines.IsEmpty
         || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems)
-        || !now.Hints.SequenceEqual(before.Hints) || !now.Inactive.SequenceEqual(before.Inactive);
+        || !now.Hints.SequenceEqual(before.Hints) || !now.Misnamed.SequenceEqual(before.Misnamed) || !now.Inactive.SequenceEqual(before.Inactive);
 
     private bool RefreshFiles(string? zoneId, bool isFirstScan)
     {
@@ -97,7 +97,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             errors[root] = $"{root}: cannot list the crontabs, so new files have no effect: {e.Message}";
         }
 
-        if (isCronPath == true && cronRoots.Add(root)) cron ??= new CronLock(Machine);
+        if (isCronPath == true && cronRoots.Add(root)) cron ??= new CronLock(Machine, settings.Flavor);
         listed.UnionWith(paths);
         foreach (var path in paths.Where(path => !files.ContainsKey(path)))
         {
@@ -123,8 +123,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private bool IsCrontabName(string name, PathKind kind)
     {
         if (name[0] == '.' || name.Any(char.IsControl)) return false;
-        if (settings.Flavor.ReadsAnyName) return name is not (['#', ..] or [.., '~']) && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew");
-        return kind != PathKind.System || CrontabReader.IsCronFileName(name);
+        return (kind != PathKind.System && !settings.Flavor.ReadsAnyName) || CrontabReader.IsCronFileName(name, settings.Flavor);
     }
 
     private WatchedFile Describe(string path, PathKind kind) => new(path, node)
@@ -150,7 +149,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private bool ClaimReboot(IEnumerable<string> unlisted)
     {
         var (forCron, forOthers, forStandalone) = (false, false, false);
-        if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot(settings.Flavor));
+        if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot());
         if (last is null)
         {
             var boot = Machine.Boot(clock);
@@ -195,8 +194,12 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     {
         var lockProblem = cron is { IsCronRunning: true } || !files.Values.All(MayRun) ? cron?.Problem : null;
         string?[] general = [lockProblem, cron?.MarkerProblem, zone?.Problem, StateFile.LoadProblem, StateFile.SaveProblem];
-        return [.. general.OfType<string>(), .. listErrors, .. RootsFirst().SelectMany(file => file.Problems)];
+        return [.. general.OfType<string>(), .. listErrors, .. SkippedUnlikeSystemCron(), .. RootsFirst().SelectMany(file => file.Problems)];
     }
+
+    private IEnumerable<string> SkippedUnlikeSystemCron() => settings.SuggestedFlavor is { ReadsAnyName: true } own
+        ? misnamed.Select(path => $"{path}: the file does not run, although {own.Title} would run it. Set dcron.crontabs.flavor = {own.Name}")
+        : [];
 
     private IEnumerable<TrackedCrontab> RootsFirst() => files.Values.OrderBy(file => !file.File.IsRoots).ThenBy(file => file.Memory.Lines.Count);
 
@@ -214,11 +217,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         return new WatchedCrontabs(lines, shown)
         {
             Inactive = [.. stopped.Take(WatchedCrontabs.MaxLines - lines.Length).Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
-            Hints =
-            [
-                .. misnamed.Select(path => $"{path}: the file does not run: {CrontabReader.IgnoredName}")
-                    .Concat(RootsFirst().SelectMany(file => file.Hints)).Take(MaxProblems),
-            ],
+            Hints = [.. RootsFirst().SelectMany(file => file.Hints).Take(MaxProblems)],
+            Misnamed = [.. misnamed.Take(MaxProblems)],
             RebootLines = [.. atBoot.Select(line => line.Job.Name)],
         };
     }

@@ -71,12 +71,15 @@ public sealed record Launch(
         var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
         var isLikeCron = run.Cron is not null && account is not null;
         var pam = PamRequest.Of(work, run, account, pamWrapper);
-        var (inherited, own) = isLikeCron ? CronEnvironment.Of(work, account!, run.Cron!.Flavor) : EnvironmentOf(work, run, account, node);
+        var (inherited, own) = isLikeCron
+            ? CronEnvironment.Of(work, account!, run.Cron!.Flavor, node.Copy(run.Rules.Inherited))
+            : EnvironmentOf(work, run, account, node);
         if (run.TraceParent is { } trace) own.TryAdd("TRACEPARENT", trace);
         Describe(run, own);
 
         // The wrapper enters the directory as the user, and after PAM, which may create or mount it.
         var (directory, fallback) = WorkingDirectories.Of(work, account, isLikeCron);
+        if (isLikeCron && run.Cron!.Flavor.NeedsHome) fallback = null;
         if (pam is null) directory = WorkingDirectories.Check(directory, fallback, run.Node);
         else pam = pam with { Inherited = TextBlock.Of(inherited), FallbackDirectory = fallback ?? "" };
 

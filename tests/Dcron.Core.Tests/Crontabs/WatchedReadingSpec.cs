@@ -27,6 +27,14 @@ public sealed class WatchedReadingSpec
         Assert.DoesNotMatch("hunter2|Tokyo", JobDocument.ToJson(line.Declared));
     }
 
+    [Fact]
+    public void Like_cronie_opens_no_PAM_session_for_root_in_a_system_crontab()
+    {
+        var reading = new EditedCrontab(EditedCrontab.OfSystem with { Pam = true, Flavor = CronFlavor.Cronie }).Read("@daily root a\n@daily alice b\n");
+
+        Assert.Equal([false, true], reading.Lines.Select(line => ((ShellWork)line.Job.Work).Pam));
+    }
+
     [Theory]
     [InlineData("A = \" two  words \"", " two  words")]
     [InlineData("A=\"'x'\"", "x")]

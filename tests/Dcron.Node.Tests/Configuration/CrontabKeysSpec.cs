@@ -1,3 +1,4 @@
+using Dcron.Core.Work;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Tests.Configuration;
@@ -15,8 +16,23 @@ public sealed class CrontabKeysSpec : IDisposable
     [Fact]
     public void Behaves_like_Debians_cron_unless_another_is_chosen()
     {
-        Assert.Equal("debian", ConfigLayers.References().Single(setting => setting.Path == "dcron.crontabs.flavor").Text);
-        Assert.Equal("cronie", loading.Set("dcron.crontabs.flavor=cronie").Load().Crontabs.Flavor.Name);
+        Assert.Equal("debian", loading.Load().Crontabs.Flavor.Name);
+        Assert.True(loading.Set("dcron.crontabs.flavor=cronie").Load().Crontabs is { Flavor.Name: "cronie", SuggestedFlavor: null });
+    }
+
+    [Theory]
+    [InlineData("debian", false, "debian /var/spool/cron/crontabs")]
+    [InlineData("debian", true, "cronie /var/spool/cron/crontabs")]
+    [InlineData("fedora", false, "cronie /var/spool/cron")]
+    [InlineData("suse", true, "suse /var/spool/cron/tabs")]
+    public void Detects_the_cron_and_the_spool_of_the_system(string id, bool hasCronie, string expected)
+    {
+        loading.Write("usr/lib/os-release", $"ID={id}\n");
+        if (hasCronie) loading.Write("usr/bin/cronnext", "");
+
+        var cron = SystemCron.Detect(loading.Folder);
+
+        Assert.Equal(expected, $"{cron.Flavor.Name} {cron.Spool}");
     }
 
     [Fact]

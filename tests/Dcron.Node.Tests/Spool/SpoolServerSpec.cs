@@ -34,6 +34,17 @@ public sealed class SpoolServerSpec : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
+    public void Like_cronie_admits_only_root_until_a_rule_file_exists()
+    {
+        var (spool, user) = (new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false }, me with { Name = "ada" });
+        Assert.Equal(SpoolCode.NotAllowed, spool.Perform(user, new(SpoolCode.Check)).Code);
+
+        File.WriteAllText(Path.Combine(folder, "cron.deny"), "");
+
+        Assert.Equal(SpoolCode.Ok, spool.Perform(user, new(SpoolCode.Check)).Code);
+    }
+
+    [Fact]
     public async Task Installs_reads_and_removes_the_bytes_of_the_caller()
     {
         await using var server = Start();

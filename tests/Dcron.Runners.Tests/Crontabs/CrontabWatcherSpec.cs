@@ -45,10 +45,26 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("date +", machine.Settle());
         Assert.Empty(machine.Last.Problems);
-        Assert.Collection(
-            machine.Last.Hints,
-            hint => Assert.Contains("jobs.cron: the file does not run", hint, StringComparison.Ordinal),
-            hint => Assert.Contains("jobs:1: the first %", hint, StringComparison.Ordinal));
+        Assert.EndsWith("jobs.cron", Assert.Single(machine.Last.Misnamed), StringComparison.Ordinal);
+        Assert.Contains("jobs:1: the first %", Assert.Single(machine.Last.Hints), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_skipped_file_that_the_cron_of_the_system_would_run_is_a_problem()
+    {
+        machine.Settings = machine.Settings with { SuggestedFlavor = CronFlavor.Cronie };
+        machine.Write(Jobs + ".cron", "@daily root a\n");
+
+        Assert.EndsWith("cronie would run it. Set dcron.crontabs.flavor = cronie", Assert.Single(machine.Start().Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Takes_the_lock_of_its_flavor()
+    {
+        machine.Settings = machine.Settings with { Flavor = CronFlavor.Suse };
+        machine.Start();
+
+        Assert.Equal((true, false), (File.Exists(machine.At("run/cron.pid")), File.Exists(machine.At("run/crond.pid"))));
     }
 
     [Fact]
@@ -59,7 +75,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         foreach (var name in new[] { ".rpmsave", ".rpmnew", "~" }) machine.Write(Jobs + name, "@daily root b\n");
 
         Assert.Equal("a", machine.Settle());
-        Assert.Empty(machine.Last.Hints);
+        Assert.Empty(machine.Last.Misnamed);
         Assert.Same(CronFlavor.Cronie, machine.Last.Lines[0].Launch.Flavor);
         Assert.True(File.Exists(machine.At("run/cron.reboot")));
     }

@@ -73,6 +73,17 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
+    public async Task Like_cronie_starts_no_line_that_cannot_enter_its_home()
+    {
+        machine.Service("");
+        var work = Job("true") with { Environment = RuledNode.Map("HOME=/nonexistent") };
+
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, Runs.Of(work) with { Cron = Line }));
+        var end = await Runs.EndOf(machine.Runner, Runs.Of(work) with { Cron = Line with { Flavor = CronFlavor.Cronie } });
+        Assert.Contains("/nonexistent", end.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Names_the_missing_service_if_the_default_one_denies_everybody()
     {
         machine.Service("account required pam_deny.so", "other");

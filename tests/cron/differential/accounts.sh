@@ -12,8 +12,8 @@ install -d /srv/private/inside
 printf '%s\n' APP_ENV=production OVERRIDDEN=pam PATH=/opt/pam:/usr/bin:/bin >/etc/environment
 echo LANG=C.UTF-8 >/etc/default/locale
 echo '-:denied:cron' >>/etc/security/access.conf
-echo 'cron;*;service;Al0000-2400;reports' >>/etc/security/group.conf
-cat >>/etc/pam.d/cron <<'PAM'
+echo 'cron*;*;service;Al0000-2400;reports' >>/etc/security/group.conf
+cat >>"$pam" <<'PAM'
 auth optional pam_group.so
 account required pam_access.so
 session [success=1 default=ignore] pam_succeed_if.so quiet user != alice

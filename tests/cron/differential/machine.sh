@@ -9,7 +9,12 @@ fi
 daemon=$1 season=$2
 cd /media/test
 
-dpkg-deb --fsys-tarfile /media/cron.deb | tar -x --keep-directory-symlink -C /
+if [[ -e /media/cron.deb ]]; then
+  dpkg-deb --fsys-tarfile /media/cron.deb | tar -x --keep-directory-symlink -C /
+  program=(/usr/sbin/cron -f) pam=/etc/pam.d/cron
+else
+  program=(/usr/sbin/crond -n) pam=/etc/pam.d/cronie
+fi
 ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime
 echo Europe/Berlin >/etc/timezone
 rm -f /etc/cron.d/* /run/crond.*
@@ -17,16 +22,18 @@ rm -f /etc/cron.d/* /run/crond.*
 install probe tick /usr/bin
 install sendmail /usr/sbin
 install -m 644 minutes.cron /etc/cron.d/minutes
+for name in dotted.cron leftover.rpmsave; do echo "59 1 * * * root tick $name" >"/etc/cron.d/$name"; done
 if [[ $season == spring ]]; then source ./accounts.sh; change='2027-03-28 01:00 UTC'; else change='2027-10-31 01:00 UTC'; fi
 
 # The daemon has a minute to start. Only its clock is shifted; tick adds the same offset.
 offset=$(($(date -d "$change" +%s) - 119 - $(date +%s)))
 echo "$offset" >/run/offset
 clock=(LD_PRELOAD=/media/faketime.so "FAKETIME=$(printf %+d "$offset")" FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1)
-program=(/usr/sbin/cron -f)
-if [[ $daemon == dcrond ]]; then
-  program=(/media/dcrond/dcrond --config /media/dcrond/hocon/single.conf --config /media/test/node.conf)
-fi
+node=(/media/dcrond/dcrond --config /media/dcrond/hocon/single.conf --config /media/test/node.conf)
+case $daemon in
+  dcrond) program=("${node[@]}" --set dcron.crontabs.flavor=auto) ;;
+  ubuntu) program=("${node[@]}" --set dcron.crontabs.flavor=ubuntu) ;;
+esac
 
 # What systemd gives a service.
 ulimit -S -n 1024

@@ -33,6 +33,12 @@ systemctl start systemd-journald
 journalctl --follow --lines all >/share/results/journal &
 useradd --create-home app
 useradd --create-home other
+if [[ $parts == archive ]]; then
+  source /share/archive.sh
+  touch /share/results/finished
+  exit
+fi
+
 debs=(/share/tools/*.deb)
 [[ $parts != swap ]] || debs=(/share/tools/{cron,sensible-utils}_*.deb)
 check 'cron installs' installs_cron "${debs[@]}"

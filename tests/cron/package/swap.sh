@@ -14,13 +14,13 @@ crontab_is_unchanged() { runuser --user app -- crontab -l | diff /home/app/cront
 # lists TEXT [OPTION...]: exactly one job has this text.
 lists() { [[ $(dcron job list --output name --search "$@" | wc -l) == 1 ]]; }
 
-# installs_cron DEB...
+# installs_cron [DEB...]: without any, the machine already has cronie.
 installs_cron() {
   mkdir -p /etc/cron.d
   echo '@reboot root echo >>/root/boots' >/etc/cron.d/boots
   printf '%s\n' '# My own comment' '* * * * * date +\%R >>minutes' >/home/app/crontab
   install --owner app /dev/null /home/app/minutes
-  apt-get install --yes "$@" && runuser --user app -- crontab /home/app/crontab && has_booted 1
+  if (($# > 0)); then apt-get install --yes "$@"; else systemctl enable --now cronie; fi && runuser --user app -- crontab /home/app/crontab && has_booted 1
 }
 
 replaces_cron() {

@@ -11,11 +11,14 @@ internal static class CronEnvironment
     public const string FallbackDirectory = "/var/spool/cron";
 
     /// <summary>cron's defaults, then the file's variables, which cannot change the user's name. PAM's variables rank between the two parts.</summary>
-    public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Of(ShellWork work, Account account, CronFlavor flavor)
+    public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Of(
+        ShellWork work, Account account, CronFlavor flavor, IEnumerable<KeyValuePair<string, string>> ofNode)
     {
         var below = new Dictionary<string, string>();
         var above = new Dictionary<string, string> { ["SHELL"] = work.Shell ?? "/bin/sh", ["HOME"] = account.Home };
         (flavor.PrefersPathOfPam ? below : above)["PATH"] = flavor.Path;
+        foreach (var (name, value) in flavor.PassesLocale ? ofNode : [])
+            if (name is "LANG" or "LANGUAGE" or ['L', 'C', '_', ..]) above[name] = value;
         foreach (var (name, value) in work.Environment) above[name] = value;
         above["LOGNAME"] = account.Name;
         if (flavor.SetsUser) above["USER"] = account.Name;

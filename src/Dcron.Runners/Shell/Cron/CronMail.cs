@@ -64,7 +64,7 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
             "MIME-Version: 1.0",
             $"Content-Type: {Variable("CONTENT_TYPE") ?? "text/plain; charset=UTF-8"}",
             $"Content-Transfer-Encoding: {Variable("CONTENT_TRANSFER_ENCODING") ?? "8bit"}",
-            .. CronEnvironment.Of(work, account, flavor).AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
+            .. CronEnvironment.Of(work, account, flavor, ofNode: []).AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
         ];
         return string.Concat(headers.Select(header => header.ReplaceLineEndings(" ") + "\n")) + "\n";
 

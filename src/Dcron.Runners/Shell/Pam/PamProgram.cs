@@ -39,7 +39,7 @@ public static unsafe class PamProgram
 
     /// <returns>Null: PAM is not configured.</returns>
     internal static string? FindService() => Array.Find(
-        [CronFlavor.Debian.PamService, OwnService, CronFlavor.Cronie.PamService, DefaultService],
+        [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],
         name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
 
     private static int Refuse()

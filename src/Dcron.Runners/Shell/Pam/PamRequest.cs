@@ -33,8 +33,8 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
         if (run.Cron is not null)
         {
             // Even without PAM, since setpriv would get the user's variables and directory while it is still root.
-            var isNeeded = account is not null && (work.Pam || !account.IsNodesOwn);
-            return isNeeded && !wrapper.IsDefaultOrEmpty ? new(wrapper, account!, work.Pam ? PamUse.IfInstalled : PamUse.Off) : null;
+            // The wrapper also resets the limits that the runtime has raised.
+            return account is not null && !wrapper.IsDefaultOrEmpty ? new(wrapper, account, work.Pam ? PamUse.IfInstalled : PamUse.Off) : null;
         }
 
         if (!work.Pam) return null;

@@ -1,0 +1,43 @@
+using Dcron.Core.Work;
+
+namespace Dcron.Node.Setup;
+
+/// <summary>What <c>service install</c> records in the unit file, so that <c>uninstall</c> can undo it. systemd ignores that section.</summary>
+/// <param name="Masked">The units of cron that it masked.</param>
+/// <param name="Stopped">Those of them that were running.</param>
+internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] Stopped)
+{
+    public const string DataDir = "/var/lib/dcron";
+
+    private const string Section = "[X-Dcron]";
+
+    /// <summary>Null: the file does not exist, or someone else wrote it.</summary>
+    public static ServiceUnit? Read(string path)
+    {
+        var own = File.Exists(path) ? File.ReadLines(path).SkipWhile(line => line != Section).ToList() : [];
+        var values = own.Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
+        return own is [] ? null : new ServiceUnit(values["ReplacesCron"].Contains("yes"), [.. values["Masked"]], [.. values["Stopped"]]);
+    }
+
+    /// <param name="shipped">The lines of the archive's unit file.</param>
+    public IEnumerable<string> Lines(IEnumerable<string> shipped, SystemCron cron)
+    {
+        yield return "# Written by 'dcrond service install', which overwrites it. To change it, run 'systemctl edit dcrond'.";
+        // Like cron, the node then does not wait for the network: an @reboot line may be what brings it up.
+        var omitted = ReplacesCron ? "=network-online.target" : null;
+        foreach (var line in shipped.SkipWhile(line => line.StartsWith('#')))
+            if (omitted is null || !line.EndsWith(omitted, StringComparison.Ordinal)) yield return line;
+
+        if (ReplacesCron)
+        {
+            yield return "\n[Service]";
+            yield return "Environment=DCRON__CRONTABS__SYSTEM=/etc/crontab,/etc/cron.d";
+            yield return $"Environment=DCRON__CRONTABS__SPOOL={cron.Spool}";
+            yield return $"Environment=DCRON__CRONTABS__FLAVOR={cron.Flavor.Name}";
+        }
+
+        yield return $"\n{Section}\nReplacesCron={(ReplacesCron ? "yes" : "no")}";
+        foreach (var unit in Masked) yield return $"Masked={unit}";
+        foreach (var unit in Stopped) yield return $"Stopped={unit}";
+    }
+}

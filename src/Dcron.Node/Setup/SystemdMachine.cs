@@ -1,0 +1,88 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.Versioning;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Setup;
+
+/// <summary>The files and programs of a machine with systemd. Tests replace both.</summary>
+[SupportedOSPlatform("linux")]
+internal class SystemdMachine(TimeProvider clock, string root = "/")
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    public string Root => root;
+
+    /// <summary>Without the home and the settings of whoever has called sudo.</summary>
+    public Dictionary<string, string> RootEnvironment { get; } = new()
+    {
+        ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin",
+        ["HOME"] = Account.Find("root")?.Home ?? "/root",
+    };
+
+    public string TokenFile => Path.Join(RootEnvironment["HOME"], ".config/dcron/contexts.json");
+
+    private bool HasToken => File.Exists(PathOf(TokenFile));
+
+    public string PathOf(string absolute) => Path.Join(root, absolute.TrimStart('/'));
+
+    /// <summary>The properties of a unit, also of one that does not exist.</summary>
+    public async Task<ILookup<string, string>> ShowAsync(string unit)
+    {
+        var shown = await RunAsync(["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit], CancellationToken.None);
+        return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
+    }
+
+    /// <summary>Neither daemon runs a minute that begins during a handover, so one starts early in a minute.</summary>
+    public async Task WaitForHandoverAsync(CancellationToken cancel)
+    {
+        while (clock.GetUtcNow().Second is < 3 or > 50) await Task.Delay(Second, clock, cancel);
+    }
+
+    /// <returns>Its standard output.</returns>
+    /// <exception cref="IOException">It did not start, or failed.</exception>
+    public virtual async Task<string> RunAsync(string[] command, CancellationToken cancel)
+    {
+        var start = new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        start.Environment.Clear();
+        foreach (var (name, value) in RootEnvironment) start.Environment[name] = value;
+        try
+        {
+            using var process = Process.Start(start)!;
+            var streams = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
+            await process.WaitForExitAsync(cancel);
+            return process.ExitCode == 0 ? streams[0] : throw new IOException($"'{string.Join(' ', command)}' failed: {streams[1].Trim()}");
+        }
+        catch (Win32Exception e)
+        {
+            throw new IOException(e.Message, e);
+        }
+    }
+
+    /// <summary>The API answers a moment after the service has started, and a script's next line does not wait. Without a token, root cannot ask.</summary>
+    /// <exception cref="IOException">It does not answer.</exception>
+    public async Task WaitForApiAsync(string cli, CancellationToken cancel)
+    {
+        for (var triesLeft = 30; HasToken; triesLeft--)
+        {
+            try
+            {
+                await ListJobsAsync(cli, cancel);
+                return;
+            }
+            catch (IOException) when (triesLeft > 0)
+            {
+                await Task.Delay(Second, clock, cancel);
+            }
+        }
+    }
+
+    /// <summary>The node notices within seconds that cron has stopped. It may have no lines, so this gives up quietly.</summary>
+    public async Task WaitForLinesAsync(string cli, CancellationToken cancel)
+    {
+        for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--) await Task.Delay(Second, clock, cancel);
+    }
+
+    private Task<string> ListJobsAsync(string cli, CancellationToken cancel) =>
+        RunAsync([PathOf(cli), "job", "list", "--output", "name", "--timeout", "5s"], cancel);
+}

@@ -1,0 +1,29 @@
+using Dcron.Actors.Executor;
+using Dcron.Application.Health;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Tests.Health;
+
+public sealed class CronCheckSpec
+{
+    [Fact]
+    public void Names_the_flavor() =>
+        Assert.Equal("Ok: This node runs crontabs as cronie does", Check(new CrontabSettings { Flavor = CronFlavor.Cronie }));
+
+    [Fact]
+    public void Advises_the_flavor_of_the_system() => Assert.Equal(
+        "Advice: This node runs crontabs as Debian's cron does, but its system has Ubuntu's cron",
+        Check(new CrontabSettings { SuggestedFlavor = CronFlavor.Ubuntu }));
+
+    [Fact]
+    public void Names_a_skipped_file() => Assert.Matches("^Advice: .* skips /etc/cron.d/a.cron$", Check(new CrontabSettings(), "/etc/cron.d/a.cron"));
+
+    private static string Check(CrontabSettings settings, params string[] misnamed)
+    {
+        using var crontabs = new NodeCrontabs { Settings = settings };
+        crontabs.Publish(WatchedCrontabs.None with { Misnamed = [.. misnamed] });
+        var finding = Assert.Single(NodeChecks.OfCron(crontabs, hidesCause: false));
+        return $"{finding.Severity}: {finding.Cause}";
+    }
+}
