@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # ./build.sh test platforms: starts the arm64 build under qemu-user and the musl build under Debian's musl, and runs a command on each.
+# It also runs the quick tier with nothing but POSIX tools in PATH, and under Wine.
 # Needs an x86-64 Debian machine with Linux 6.7, where a user namespace has its own binfmt_misc. Nothing is registered or mounted on the machine.
 # DCRON_LAYOUTS names a directory that already holds the two builds, such as artifacts/layouts.
 set -euo pipefail
@@ -50,6 +51,18 @@ check() {
   fi
 }
 
+# What a Mac is sure to have. The programs are still GNU's, so their options are not checked.
+check_minimal_path() {
+  local bin=$work/bin program
+  rm -rf "$bin" && mkdir -p "$bin"
+  for program in awk basename bash cat chmod cp cut date dd dirname dotnet echo env false find grep head id kill ln ls mkdir mkfifo mv od printf ps \
+    pwd rm sed sh sleep sort tail tee test touch tr true uname wc; do
+    ln -s "$(type -P "$program")" "$bin"
+  done
+  if PATH=$bin ./build.sh test >"$work/minimal-path.log" 2>&1; then echo "ok the quick tier passes with a minimal PATH"
+  else echo "FAILED the quick tier passes with a minimal PATH; see $work/minimal-path.log"; fi
+}
+
 ./build.sh deps platforms
 [[ -n ${DCRON_LAYOUTS:-} ]] || ./build.sh pack linux-arm64 linux-musl-x64
 unpack linux-arm64 arm64
@@ -57,5 +70,8 @@ unpack linux-musl-x64 amd64 musl
 adapt_to_musl
 check linux-musl-x64 x86_64 x86_64-linux-musl/libc.so
 check linux-arm64 aarch64 aarch64-linux-gnu/libc.so.6
+{ check_minimal_path; bash tests/platforms/wine.sh || echo "FAILED wine.sh ended early"; } | tee "$work/quick.log"
+passed=$((passed + $(grep -c '^ok ' "$work/quick.log" || true)))
+failed=$((failed + $(grep -c '^FAILED ' "$work/quick.log" || true)))
 echo "$passed passed, $failed failed, 0 skipped"
 exit $((failed > 0))
