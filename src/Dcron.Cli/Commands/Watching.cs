@@ -30,7 +30,7 @@ internal sealed class Watching
         if (terminal.OutIsTerminal) terminal.Out.Write(Home + ClearBelow);
         for (var first = true; ; first = false)
         {
-            using var picture = new StringWriter();
+            using var picture = new StringWriter { NewLine = terminal.Out.NewLine };
             Task<bool> Look()
             {
                 picture.GetStringBuilder().Clear();

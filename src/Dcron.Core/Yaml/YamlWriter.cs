@@ -39,7 +39,8 @@ public static class YamlWriter
 
     private static Emitter Begin(TextWriter output)
     {
-        var yaml = new Emitter(output, Settings);
+        // By default, the emitter replaces the writer's line ending with the platform's.
+        var yaml = new Emitter(output, Settings.WithNewLine(output.NewLine));
         yaml.Emit(new StreamStart());
         yaml.Emit(new DocumentStart(null, null, isImplicit: true));
         return yaml;
