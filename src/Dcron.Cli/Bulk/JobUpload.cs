@@ -31,6 +31,19 @@ internal sealed class JobUpload : HttpContent
     public static JobUpload Open(string file, Terminal terminal, Action<long> onSent)
     {
         var source = InputFile.Open(file, terminal);
+        try
+        {
+            return Read(source, file, onSent);
+        }
+        catch
+        {
+            source.Dispose();
+            throw;
+        }
+    }
+
+    private static JobUpload Read(Stream source, string file, Action<long> onSent)
+    {
         var head = new byte[4096];
         var length = source.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
         head = head[..length];
