@@ -36,6 +36,7 @@ public sealed class CompletionSpec
     [Fact]
     public async Task Completes_in_a_real_bash()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs bash");
         var script = (await CliRun.OfAsync(["completion", "bash"])).Out;
         const string test = """
             dcron() { [ "$1" = "[suggest:12]" ] && [ "$2" = "dcron job sh" ] && printf 'show\nunpause\nshare\n'; }

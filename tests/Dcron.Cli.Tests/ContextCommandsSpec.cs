@@ -81,5 +81,5 @@ public sealed class ContextCommandsSpec : IDisposable
         Assert.Contains("is corrupt. Fix or delete it, or use --endpoint.", (await RunAsync("job", "list")).Error);
     }
 
-    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.With(("XDG_CONFIG_HOME", folder)));
+    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.WithConfigIn(folder));
 }

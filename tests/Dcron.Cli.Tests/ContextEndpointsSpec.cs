@@ -102,7 +102,7 @@ public sealed class ContextEndpointsSpec : IDisposable
         await AddAsync(token, dead);
         // The other server is trusted too, but not with this token.
         await File.WriteAllTextAsync(authorities, Pem.Of([foreign.Certificate]));
-        var variables = CliRun.With(("XDG_CONFIG_HOME", folder), ("DCRON_CA_FILE", authorities));
+        var variables = CliRun.WithConfigIn(folder, ("DCRON_CA_FILE", authorities));
 
         var run = await CliRun.OfAsync(
             ["job", "list", "--endpoint", server.Urls.First()], change: terminal => variables(terminal) with { Clock = TimeProvider.System });
@@ -124,7 +124,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     }
 
     private async Task AddAsync(string token, params string[] endpoints) => Assert.Equal(0, (await CliRun.OfAsync(
-        ["context", "add", "c", .. endpoints, "--token-file", "-"], token, change: CliRun.With(("XDG_CONFIG_HOME", folder)))).ExitCode);
+        ["context", "add", "c", .. endpoints, "--token-file", "-"], token, change: CliRun.WithConfigIn(folder))).ExitCode);
 
-    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.With(("XDG_CONFIG_HOME", folder)));
+    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.WithConfigIn(folder));
 }

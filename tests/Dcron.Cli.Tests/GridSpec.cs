@@ -35,7 +35,7 @@ public sealed class GridSpec
     [InlineData(false, "DOOR  THING\napi   job/a\n")]
     public void Keeps_the_released_headings_for_scripts_only(bool isTerminal, string expected)
     {
-        var output = new StringWriter { NewLine = "\n" };
+        var output = CliRun.Writer();
         var grid = new Grid("Door", "Thing");
         grid.Add("api", "job/a");
 
@@ -49,7 +49,7 @@ public sealed class GridSpec
     [InlineData(false, "node       n1\ntaken out  n2\n")]
     public void A_detail_view_keeps_the_released_labels_for_scripts_only(bool isTerminal, string expected)
     {
-        var output = new StringWriter { NewLine = "\n" };
+        var output = CliRun.Writer();
         var facts = new Facts();
         facts.Add("node", "n1");
         facts.Add("downed", piped: "taken out", "n2");
@@ -62,7 +62,7 @@ public sealed class GridSpec
     [Fact]
     public void Colours_words_that_say_how_something_is()
     {
-        var output = new StringWriter();
+        var output = CliRun.Writer();
         var grid = new Grid("Name", "Status");
         grid.Add("a", "up");
         grid.Print(Terminal(output, 80) with { HasColours = true });
@@ -72,7 +72,7 @@ public sealed class GridSpec
 
     private static string Print(int width, params string[] rows)
     {
-        var output = new StringWriter();
+        var output = CliRun.Writer();
         var grid = new Grid("Job", "Reason");
         foreach (var row in rows) grid.Add(row.Split('|'));
         grid.Print(Terminal(output, width));

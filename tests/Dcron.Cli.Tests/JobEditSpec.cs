@@ -18,10 +18,11 @@ public sealed class JobEditSpec
     }
 
     [Theory]
-    [InlineData("true")]
-    [InlineData("truncate -s 0")]
-    public async Task Changes_nothing_when_the_text_is_left_or_emptied(string editor)
+    [InlineData("true", "type >nul")]
+    [InlineData("cp /dev/null", "type nul >")]
+    public async Task Changes_nothing_when_the_text_is_left_or_emptied(string onUnix, string onWindows)
     {
+        var editor = OperatingSystem.IsWindows() ? onWindows : onUnix;
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
 
         var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", editor)));

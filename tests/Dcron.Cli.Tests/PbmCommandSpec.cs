@@ -78,7 +78,7 @@ public sealed class PbmCommandSpec
 
     private static async Task<string> TypeAsync(string url, params object[] typed)
     {
-        var screen = new StringWriter();
+        var screen = CliRun.Writer();
         using var terminal = new Terminal(() => Stream.Null, screen, TextWriter.Null, OutIsTerminal: true, ErrorIsTerminal: true, _ => null, TimeProvider.System);
         using var api = new DcronApiClient(new Uri(url));
         await new PbmPrompt(terminal, api, new Typist(typed)).RunAsync(CancellationToken.None);

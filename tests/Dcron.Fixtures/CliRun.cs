@@ -12,7 +12,7 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     /// <param name="change">What is otherwise about the surroundings, such as a person who answers.</param>
     public static async Task<CliRun> OfAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
     {
-        var (output, error) = (new StringWriter(), new StringWriter());
+        var (output, error) = (Writer(), Writer());
         using var terminal = new Terminal(
             () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
             output,
@@ -24,6 +24,13 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
         var exitCode = await Dcron.Cli.CommandLine.RunAsync(args, change?.Invoke(terminal) ?? terminal);
         return new CliRun(exitCode, output.ToString(), error.ToString());
     }
+
+    /// <summary>Ends lines with LF on Windows too, so that one expected text serves every platform.</summary>
+    public static StringWriter Writer() => new() { NewLine = "\n" };
+
+    /// <summary>Keeps the context file in that directory on every platform.</summary>
+    public static Func<Terminal, Terminal> WithConfigIn(string folder, params (string Name, string Value)[] variables) =>
+        With([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
 
     /// <summary>Variables besides those that the run has.</summary>
     public static Func<Terminal, Terminal> With(params (string Name, string Value)[] variables) => terminal => terminal with

@@ -47,7 +47,7 @@ internal sealed class Deployment : IDisposable
 
     public static async Task<(NodeExitCode? Code, string Out, string Error)> DcrondAsync(string[] args, IDictionary? variables = null)
     {
-        var console = new InvocationConfiguration { Output = new StringWriter(), Error = new StringWriter(), ProcessTerminationTimeout = null };
+        var console = new InvocationConfiguration { Output = CliRun.Writer(), Error = CliRun.Writer(), ProcessTerminationTimeout = null };
         var call = await NodeCommandLine.RunAsync(args, variables ?? new Hashtable(), console, TimeProvider.System);
         return (call.Ended, $"{console.Output}", $"{console.Error}");
     }

@@ -32,6 +32,9 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
     /// <summary>The options that keep it apart from the others.</summary>
     public string[] Own => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
 
+    // The context file then has the same path on Windows as elsewhere.
+    private string AppData => Path.Combine(Home, ".config");
+
     public static string TokenIn(CliRun run) => Done(run).Split().Single(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
 
     public static string Done(CliRun run)
@@ -44,8 +47,8 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
 
     public async Task<CliRun> DcrondAsync(params string[] args)
     {
-        var console = new InvocationConfiguration { Output = new StringWriter(), Error = new StringWriter(), ProcessTerminationTimeout = null };
-        var call = await NodeCommandLine.RunAsync(args, new Hashtable { ["HOME"] = Home }, console, Clock);
+        var console = new InvocationConfiguration { Output = CliRun.Writer(), Error = CliRun.Writer(), ProcessTerminationTimeout = null };
+        var call = await NodeCommandLine.RunAsync(args, new Hashtable { ["HOME"] = Home, ["APPDATA"] = AppData }, console, Clock);
         return new CliRun((int)call.Ended!, console.Output.ToString()!, console.Error.ToString()!);
     }
 
@@ -54,7 +57,10 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
     public Task<CliRun> JoinAsync(string address, string token, params string[] more) => DcrondAsync(["join", address, token, "--name", name, .. Own, .. more]);
 
     public Task<CliRun> DcronAsync(string line, string input = "", params (string, string)[] variables) =>
-        CliRun.OfAsync(line.Split(' '), input, change: terminal => CliRun.With([("HOME", Home), .. variables])(terminal) with { Clock = Clock });
+        CliRun.OfAsync(
+            line.Split(' '),
+            input,
+            change: terminal => CliRun.With([("HOME", Home), ("APPDATA", AppData), .. variables])(terminal) with { Clock = Clock });
 
     public async Task<JsonElement> JsonAsync(string line) => JsonElement.Parse(Done(await DcronAsync($"{line} -o json")));
 

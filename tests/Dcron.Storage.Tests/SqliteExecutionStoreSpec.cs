@@ -33,7 +33,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         var missing = Path.Combine(folder, "no", "such");
         var error = await FailureAsync(missing);
         Assert.Equal(
-            $"The history in {missing}/history.db cannot be opened: the directory {missing} does not exist. "
+            $"The history in {Path.Combine(missing, "history.db")} cannot be opened: the directory {missing} does not exist. "
             + "Create it, or set dcron.data-dir to an existing directory.",
             error.Message);
     }
@@ -44,7 +44,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         await File.WriteAllTextAsync(Path.Combine(other, "history.db"), new string('x', 5_000));
         var error = await FailureAsync(other);
-        Assert.StartsWith($"The history in {other}/history.db is not an SQLite database.", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"The history in {Path.Combine(other, "history.db")} is not an SQLite database.", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -55,8 +55,8 @@ check() {
 check_minimal_path() {
   local bin=$work/bin program
   rm -rf "$bin" && mkdir -p "$bin"
-  for program in awk basename bash cat chmod cp cut date dd dirname dotnet echo env false find grep head id kill ln ls mkdir mkfifo mv od printf ps \
-    pwd rm sed sh sleep sort tail tee test touch tr true uname wc; do
+  for program in awk basename bash cat chmod chown cp cut date dd dirname dotnet echo env false find grep head id kill ln ls mkdir mkfifo mv od printf \
+    ps pwd rm rmdir sed seq sh sleep sort stat tail tee test touch tr true uname wc yes; do
     ln -s "$(type -P "$program")" "$bin"
   done
   if PATH=$bin ./build.sh test >"$work/minimal-path.log" 2>&1; then echo "ok the quick tier passes with a minimal PATH"

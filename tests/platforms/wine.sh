@@ -13,7 +13,7 @@ newest() { printf '%s\n' "$packages/$1.win-x64"/10.* | sort -V | tail -n 1; }
 
 # Restoring the node for win-x64 fetches the runtime.
 install_runtime() {
-  local framework pack
+  local framework pack config
   dotnet restore src/Dcron.Node --runtime win-x64 -p:SelfContained=true --artifacts-path "$work/restore" --verbosity quiet
   for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
     pack=$(newest "${framework,,}.runtime")
@@ -21,6 +21,10 @@ install_runtime() {
     find "$pack/runtimes" -type f -exec ln -s -t "$work/dotnet/shared/$framework/${pack##*/}" {} +
   done
   install -D -t "$work/dotnet/host/fxr/10.0.0" "$work"/dotnet/shared/Microsoft.NETCore.App/*/hostfxr.dll
+  # Wine is slow and unreliable when an exception crosses the native frames of reflection. Emitted invocation has no such frames.
+  config=$(echo "$work"/dotnet/shared/Microsoft.NETCore.App/*)/Microsoft.NETCore.App.runtimeconfig.json
+  rm -f "$config"
+  echo '{"runtimeOptions":{"configProperties":{"Switch.System.Reflection.ForceEmitInvoke":true}}}' >"$config"
 }
 
 # add_apphost DLL: the SDK writes the library's name over this placeholder in the same way.
@@ -47,7 +51,7 @@ runs_the_examples() {
   local job deadline=$((SECONDS + 120))
   add_apphost src/Dcron.Node/bin/Release/net10.0/dcrond.dll
   touch artifacts/built
-  printf '%s\n' 'function dotnet { $dll, $more = $args; & ($dll -replace "dll$", "exe") @more }' \
+  printf '%s\n' 'function dotnet { $dll, $more = $args; & (Join-Path $PWD ($dll -replace "dll$", "exe")) @more }' \
     './build.ps1 run --data-dir artifacts/platforms/wine/data' >"$work/run.ps1"
   # Without a terminal, PowerShell exits at once.
   sleep 240 | POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off \
@@ -65,7 +69,9 @@ runs_the_examples() {
 passes() {
   local program=tests/$1/bin/Release/net10.0/$1 results=$work/$1.xml failures keyless
   add_apphost "$program.dll"
-  timeout 600 wine "$program.exe" -noLogo -noColor -trait- tier=system -xml "Z:$results" </dev/null 2>&1 | cat
+  # ApiFuzzSpec reaches routes that create a key, and sees only their status 500.
+  timeout --kill-after 5 400 wine "$program.exe" -noLogo -noColor -trait- tier=system -class- '*.ApiFuzzSpec' -xml "Z:$results" \
+    </dev/null 2>&1 | cat
   [[ -s $results ]] || return
   failures=$(grep -o '<failure ' "$results" | wc -l)
   keyless=$(tr -d '\r\n' <"$results" | sed 's/<failure /\n&/g' | grep -c '^<failure .*0x80090029')
@@ -82,6 +88,8 @@ install_runtime
 install_powershell
 export WINEPREFIX=$work/prefix WINEDEBUG=-all WINEDLLOVERRIDES=appwiz.cpl,mshtml,winemenubuilder.exe,winedbg.exe= LC_ALL=C.UTF-8
 export DOTNET_ROOT_X64=Z:$work/dotnet DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0
+# Exceptions overflow the default stack of 1.5 MiB under Wine, and the process then hangs or crashes.
+export DOTNET_DefaultStackSize=0x4000000 DOTNET_Thread_DefaultStackSize=0x4000000
 unset DISPLAY DOTNET_ROOT
 export work packages
 export -f newest add_apphost has_succeeded runs_the_examples passes check

@@ -88,6 +88,8 @@ public sealed class ExecutorRestartSpec : ExecutorTest
 
     protected override void AfterAll()
     {
+        // The executor holds the start ledger open, and Windows cannot delete an open file.
+        Shutdown(Sys);
         base.AfterAll();
         System.IO.Directory.Delete(folder, recursive: true);
     }

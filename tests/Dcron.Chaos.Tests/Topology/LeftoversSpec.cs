@@ -24,7 +24,7 @@ public sealed class LeftoversSpec
     // As under a real shim, the command has its own session and environment.
     private static async Task<Process> StartShimAsync(string folder, CancellationToken cancel)
     {
-        var shim = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "setsid env -i /bin/sh -c 'echo ready; sleep 300; :' & wait"])
+        var shim = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "/usr/bin/setsid env -i /bin/sh -c 'echo ready; sleep 300; :' & wait"])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,

@@ -8,16 +8,17 @@ namespace Dcron.Fixtures;
 /// <summary>The real rules over a cluster of the nodes a and b, which forgets every change.</summary>
 internal sealed class FakeTrust : ITrustClient
 {
-    private static readonly TrustState Book = new(
+    // Lazy, because creating the key fails under Wine, where an exception in this type initializer ended the process.
+    private static readonly Lazy<TrustState> Book = new(() => new(
         new ClusterTrust("c1", 1, Pem.Of([CertificateAuthority.Create("Test", FakeClient.Now).Certificate]), [Named("a"), Named("b")]),
         [],
-        [new SeenCertificate("a", "4A", "Test", FakeClient.Now.AddDays(90), "Test")]);
+        [new SeenCertificate("a", "4A", "Test", FakeClient.Now.AddDays(90), "Test")]));
 
     public string Node => "b";
 
     public Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel)
     {
-        var (book, refusal) = TrustRules.Decide(Book, command, new TrustContext(FakeClient.Now, ["a", "b"], SharesStore: true));
+        var (book, refusal) = TrustRules.Decide(Book.Value, command, new TrustContext(FakeClient.Now, ["a", "b"], SharesStore: true));
         return Task.FromResult(new TrustAnswer(book, refusal, []));
     }
 

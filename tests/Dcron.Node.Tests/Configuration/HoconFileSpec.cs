@@ -40,7 +40,7 @@ public sealed class HoconFileSpec : IDisposable
         Assert.Contains("windows-1252", Assert.Single(loading.Problems()), StringComparison.Ordinal);
 
         File.WriteAllText(file, "dcron.data-dir = \"/tmp/grün\"\r\n", System.Text.Encoding.Unicode);
-        Assert.Equal("/tmp/grün", loading.Load().DataDir);
+        Assert.Equal(Path.GetFullPath("/tmp/grün"), loading.Load().DataDir);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 using Dcron.Node.Hocon;
@@ -39,7 +40,7 @@ public sealed class InitSpec : IAsyncDisposable
     {
         var run = await machine.InitAsync(options.Split(' '));
 
-        Assert.Matches(said, run.Error);
+        Assert.True(Regex.IsMatch(run.Error, said), $"No match for '{said}' in: {run.Error}");
         Assert.Equal(code, run.ExitCode);
         Assert.Empty(Directory.GetFileSystemEntries(machine.Home));
     }

@@ -247,7 +247,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData(Jobs, "chmod 664 $f", "insecure mode")]
     [InlineData(Jobs, "ln $f other", "hard link")]
     [InlineData(Jobs, "rm $f; mkfifo $f", "not a regular file")]
-    [InlineData(Jobs, "truncate -s 3G $f", "larger than")]
+    [InlineData(Jobs, "dd if=/dev/null of=$f bs=1048576 seek=3072 2>/dev/null", "larger than")]
     [InlineData(Jobs, "ln -sf no.file $f", "broken symbolic link")]
     [InlineData(Jobs, "chown 1 $f", "wrong file owner")]
     [InlineData(Jobs, "mv $f other; ln -s $PWD/other $f; chown -h 1 $f", "wrong symbolic link owner")]

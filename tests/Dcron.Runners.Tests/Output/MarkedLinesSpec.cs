@@ -13,11 +13,14 @@ public sealed class MarkedLinesSpec
     [Fact]
     public async Task Keeps_the_lines_of_a_process_whole_and_marks_those_of_standard_error()
     {
-        var run = Runs.Of(new ShellWork { Command = "printf one; echo bad >&2; echo ' two'; printf worse >/dev/stderr", MarkStderr = true });
+        var command = OperatingSystem.IsWindows()
+            ? "echo one two& echo bad>&2& echo worse>&2"
+            : "printf one; echo bad >&2; echo ' two'; printf worse >/dev/stderr";
+        var run = Runs.Of(new ShellWork { Command = command, MarkStderr = true });
 
         await Runs.EndOf(new ShellRunner(), run);
 
-        Assert.Equal(["", "one two", "stderr: bad", "stderr: worse"], run.Output.ToText().Split('\n').Order(StringComparer.Ordinal));
+        Assert.Equal(["", "one two", "stderr: bad", "stderr: worse"], run.Output.ToText().Split(Environment.NewLine).Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -43,6 +46,7 @@ public sealed class MarkedLinesSpec
     [InlineData("exec >&-; seq 100000 >&2")]
     public async Task Standard_error_is_read_whether_standard_output_is_endless_idle_or_closed(string command)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "cmd.exe cannot close its output or run a command in the background");
         var run = Runs.Of(new ShellWork { Command = command, MarkStderr = true });
 
         Assert.Equal(0, (await Runs.EndOf(new ShellRunner(), run)).ExitCode);

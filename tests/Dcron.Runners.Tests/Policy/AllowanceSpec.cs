@@ -56,6 +56,9 @@ public sealed class AllowanceSpec : IDisposable
         Directory.CreateDirectory(Path.Combine(node.Data, "jobs"));
         foreach (var copy in (string[])["echo", "jobs/echo"]) File.Copy("/bin/echo", Path.Combine(node.Data, copy));
         File.CreateSymbolicLink(Path.Combine(node.Data, "jobs/link"), "../echo");
+        // A bare name is looked up in PATH, which may lack the system's directories.
+        var echo = Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(directory => Path.Combine(directory, "echo")).First(File.Exists);
+        if (echo != "/usr/bin/echo") rule = rule.Replace("/bin/echo", echo, StringComparison.Ordinal);
         return ExpectAsync(rule, new ShellWork { Arguments = [program, "ran"], WorkingDirectory = node.Data }, refusal);
     }
 

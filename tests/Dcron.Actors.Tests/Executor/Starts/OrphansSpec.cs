@@ -120,7 +120,8 @@ public sealed class OrphansSpec
     // It leads a session of its own, as all shell work does.
     private static Process Leader(string script, Dictionary<string, string>? environment = null)
     {
-        var start = new ProcessStartInfo("setsid", ["sh", "-c", script]) { RedirectStandardInput = true, RedirectStandardOutput = true, UseShellExecute = false };
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Unix sessions and the setsid program of Linux");
+        var start = new ProcessStartInfo("/usr/bin/setsid", ["sh", "-c", script]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         foreach (var (name, value) in environment ?? []) start.Environment[name] = value;
         return Process.Start(start)!;
     }

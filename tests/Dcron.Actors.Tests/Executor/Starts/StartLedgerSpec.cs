@@ -19,10 +19,16 @@ public sealed class StartLedgerSpec : IDisposable
     private static readonly Incarnation Second = new(8);
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-starts").FullName;
+    private readonly List<StartLedger> successors = [];
 
     private string File => Path.Combine(folder, "n1.starts");
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose()
+    {
+        // Windows cannot delete an open file.
+        foreach (var ledger in successors) ledger.Dispose();
+        Directory.Delete(folder, recursive: true);
+    }
 
     [Fact]
     public void The_next_process_knows_what_had_started_and_what_had_ended()
@@ -52,7 +58,9 @@ public sealed class StartLedgerSpec : IDisposable
     [Fact]
     public void Knows_the_process_of_the_work_and_whether_it_still_runs()
     {
-        using var work = Process.Start("sleep", "1000");
+        // Either program waits for input until it is killed.
+        var program = OperatingSystem.IsWindows() ? "cmd.exe" : "cat";
+        using var work = Process.Start(new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
         using var ledger = Open(First);
         ledger.Starting([Due("a")]);
         ledger.Began(Attempt("a").Id, work.Id);
@@ -211,12 +219,17 @@ public sealed class StartLedgerSpec : IDisposable
 
     private StartLedger Open(Incarnation self, string boot = "boot") => StartLedger.Open(File, self, boot, NoLogger.Instance);
 
-    private StartLedger Reopened() => Open(Second);
+    private StartLedger Reopened()
+    {
+        successors.Add(Open(Second));
+        return successors[^1];
+    }
 
     // What the file holds now is what it holds when the process dies now: its lock goes with it.
     private StartLedger AfterACrash()
     {
         System.IO.File.Copy(File, File + ".left");
-        return StartLedger.Open(File + ".left", Second, "boot", NoLogger.Instance);
+        successors.Add(StartLedger.Open(File + ".left", Second, "boot", NoLogger.Instance));
+        return successors[^1];
     }
 }
