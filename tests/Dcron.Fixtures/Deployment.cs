@@ -54,8 +54,11 @@ internal sealed class Deployment : IDisposable
 
     public string PathOf(string file) => Path.Combine(Folder, file);
 
-    public async Task CertifyAsync(params IEnumerable<string> hosts) =>
-        Assert.Equal("", (await DcrondAsync(["certify", PathOf("certificates"), .. hosts])).Error);
+    public async Task CertifyAsync(params IEnumerable<string> hosts)
+    {
+        var error = (await DcrondAsync(["certify", PathOf("certificates"), .. hosts])).Error;
+        Assert.True(error.Length == 0, error);
+    }
 
     public async Task CertifyAsTheManualSaysAsync()
     {

@@ -69,9 +69,9 @@ runs_the_examples() {
 passes() {
   local program=tests/$1/bin/Release/net10.0/$1 results=$work/$1.xml failures keyless
   add_apphost "$program.dll"
-  # ApiFuzzSpec reaches routes that create a key, and sees only their status 500.
-  timeout --kill-after 5 400 wine "$program.exe" -noLogo -noColor -trait- tier=system -class- '*.ApiFuzzSpec' -xml "Z:$results" \
-    </dev/null 2>&1 | cat
+  # ApiFuzzSpec reaches routes that create a key, and sees only their status 500. DaylightSavingSpec asks the system for IANA zones, which needs ICU.
+  timeout --kill-after 5 400 wine "$program.exe" -noLogo -noColor -trait- tier=system -class- '*.ApiFuzzSpec' -class- '*.DaylightSavingSpec' \
+    -xml "Z:$results" </dev/null 2>&1 | cat
   [[ -s $results ]] || return
   failures=$(grep -o '<failure ' "$results" | wc -l)
   keyless=$(tr -d '\r\n' <"$results" | sed 's/<failure /\n&/g' | grep -c '^<failure .*0x80090029')

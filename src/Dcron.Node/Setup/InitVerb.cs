@@ -62,7 +62,8 @@ internal static class InitVerb
         if (config.Journal is { IsSqlite: true } && !call.StartsNode)
             call.Out.WriteLine(
                 "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover.");
-        else if (config.Journal is not { IsSqlite: true } && ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left) call.Out.WriteLine(left);
+        else if (config.Journal is not { IsSqlite: true } && ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left)
+            call.Out.WriteLine(left);
         draft.TellOfAccount(config);
         call.Out.WriteLine($"""
 
