@@ -9,7 +9,7 @@ public sealed class AlertMeters : IDisposable
     private static readonly Meter Counters = new("Dcron.Alerts");
     private static readonly Counter<long> Alerts = Counters.CreateCounter<long>("dcron.alerts.raised", unit: null, "Alerts raised, by kind.");
     private static readonly Counter<long> Tries = Counters.CreateCounter<long>("dcron.alerts.tries", unit: null,
-        "Notification delivery attempts, by channel and result.");
+        "Notification delivery attempts, by channel and result: delivered, retry or failed.");
     private static readonly Counter<long> Beats = Counters.CreateCounter<long>("dcron.alerts.heartbeats", unit: null, "Heartbeat requests, by result.");
 
     private readonly Meter gauges = new("Dcron.Alerts.Book");
