@@ -40,7 +40,7 @@ public sealed class InitSpec : IAsyncDisposable
     {
         var run = await machine.InitAsync(options.Split(' '));
 
-        Assert.True(Regex.IsMatch(run.Error, said), $"No match for '{said}' in: {run.Error}");
+        Assert.True(Regex.IsMatch(run.Error, said, RegexOptions.None, TimeSpan.FromSeconds(10)), $"No match for '{said}' in: {run.Error}");
         Assert.Equal(code, run.ExitCode);
         Assert.Empty(Directory.GetFileSystemEntries(machine.Home));
     }

@@ -121,7 +121,10 @@ public sealed class OrphansSpec
     private static Process Leader(string script, Dictionary<string, string>? environment = null)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Unix sessions and the setsid program of Linux");
-        var start = new ProcessStartInfo("/usr/bin/setsid", ["sh", "-c", script]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("/usr/bin/setsid", ["sh", "-c", script])
+        {
+            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
+        };
         foreach (var (name, value) in environment ?? []) start.Environment[name] = value;
         return Process.Start(start)!;
     }

@@ -60,7 +60,7 @@ public sealed class StartLedgerSpec : IDisposable
     {
         // Either program waits for input until it is killed.
         var program = OperatingSystem.IsWindows() ? "cmd.exe" : "cat";
-        using var work = Process.Start(new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        using var work = Process.Start(new ProcessStartInfo(program) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true })!;
         using var ledger = Open(First);
         ledger.Starting([Due("a")]);
         ledger.Began(Attempt("a").Id, work.Id);
