@@ -101,7 +101,7 @@ public static class AlertWords
     /// <summary>The end of an output, without what is meant for a terminal.</summary>
     public static string LastLines(string output, int lines)
     {
-        var plain = OutputLines.Plain(Tail(output.TrimEnd(), 4 * MaxOutput).ReplaceLineEndings("\n"));
+        var plain = string.Join('\n', OutputLines.AsShown(Tail(output.TrimEnd(), 16 * MaxOutput))).ReplaceLineEndings("\n");
         return Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
 
         static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];

@@ -34,7 +34,10 @@ public static partial class OutputLines
     /// <summary>Without anything that a terminal would act on.</summary>
     public static string Plain(string text) => Control().Replace(text, "");
 
-    private static IEnumerable<string> Whole(string? output) => Plain(output ?? "").Split('\n', '\r').Select(line => line.TrimEnd()).Where(line => line != "");
+    /// <summary>Each line as it looked last. A progress bar redraws its line after a carriage return.</summary>
+    public static IEnumerable<string> AsShown(string output) => Plain(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
+
+    private static IEnumerable<string> Whole(string? output) => AsShown(output ?? "").Where(line => line != "");
 
     internal static string Cut(string line, int from)
     {

@@ -251,6 +251,7 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData("a\r\n\u001b[31mb\u001b[0m\r\nc\u0007\n\n", 2, "b\nc")]
     [InlineData("\u241b[31mred\u241b[0m", 2, "red")]
+    [InlineData("start\n10 %\r50 %\r90 %\r\nfailed\n", 3, "start\n90 %\nfailed")]
     [InlineData("a\nb", 0, "")]
     public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) => Assert.Equal(kept, AlertWords.LastLines(output, lines));
 
