@@ -26,6 +26,15 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
 /// <summary>All values by path. A later value replaces an earlier one; a section and a plain value of the same name replace each other.</summary>
 internal sealed class Settings
 {
+    // Values are kept under their released names, because nodes of different releases exchange and compare them.
+    public static readonly IReadOnlyDictionary<string, string> Aliases = new Dictionary<string, string>()
+    {
+        ["dcron.alerts.digests"] = "dcron.alerts.letters",
+        ["dcron.cluster.allow-rollback"] = "dcron.cluster.keep-way-back",
+        ["dcron.cluster.fast-crash-detection"] = "dcron.cluster.death-certificate",
+        ["dcron.executor.lease"] = "dcron.executor.warrant",
+    };
+
     private readonly SortedSet<string> paths = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Setting> byPath = new(StringComparer.Ordinal);
 
@@ -33,7 +42,7 @@ internal sealed class Settings
 
     public IEnumerable<Setting> All => paths.Select(path => byPath[path]);
 
-    public Setting? Find(string path) => byPath.GetValueOrDefault(path);
+    public Setting? Find(string path) => byPath.GetValueOrDefault(Released(path));
 
     public IEnumerable<Setting> Under(string section) => PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
 
@@ -49,6 +58,7 @@ internal sealed class Settings
 
     public void Set(Setting setting)
     {
+        setting = setting with { Path = Released(setting.Path) };
         var replaced = PathsUnder(setting.Path).ToList();
         if (setting.IsEmptySection && replaced.Count > 0) return;
 
@@ -79,6 +89,11 @@ internal sealed class Settings
 
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
     }
+
+    private static string Released(string path) =>
+        Aliases.FirstOrDefault(alias => path == alias.Key || HoconPath.IsUnder(path, alias.Key)) is ({ } standard, var released)
+            ? released + path[standard.Length..]
+            : path;
 
     // '/' follows '.' in the order of characters.
     private IEnumerable<string> PathsUnder(string section) =>

@@ -76,6 +76,18 @@ public sealed class NodeConfigSpec : IDisposable
         loading.Set($"dcron.cluster.keep-way-back={keep}").Load().Hocon.GetStringList("akka.cluster.roles")
             .Count(role => role is "setting:formats-2=on" or "setting:formats-3=on"));
 
+    [Theory]
+    [InlineData("dcron.executor.lease = 9s", "dcron.executor.warrant", "9s")]
+    [InlineData("dcron.executor { warrant = 4s, lease = 9s }", "dcron.executor.warrant", "9s")]
+    [InlineData("dcron.executor { lease = 9s, warrant = 4s }", "dcron.executor.warrant", "4s")]
+    [InlineData("dcron.cluster.allow-rollback = on", "dcron.cluster.keep-way-back", "on")]
+    [InlineData("dcron.cluster.fast-crash-detection = off", "dcron.cluster.death-certificate", "off")]
+    [InlineData(
+        "dcron.alerts { smtp { host = localhost, from = \"a@example.org\" }, digests.morning { at = \"07:30\", to = [\"b@example.org\"] } }",
+        "dcron.alerts.letters.morning.at", "07:30")]
+    public void An_alias_sets_the_released_name(string text, string released, string value) =>
+        Assert.Equal(value, loading.WithFile("own.conf", "dcron.cluster.alone = on\n" + text).Load().Given.Find(released)?.Text);
+
     [Fact]
     public void Tells_as_an_executor_only_what_a_scheduler_must_know() =>
         Assert.Equal(

@@ -37,7 +37,7 @@ public sealed partial class NamesInPagesSpec
     [Fact]
     public void Every_setting_is_there()
     {
-        var settings = ConfigLayers.References().Select(setting => setting.Path).ToList();
+        var settings = ConfigLayers.References().Select(setting => setting.Path).Concat(Hocon.Settings.Aliases.Keys).ToList();
 
         Page.AssertNone(
             from page in Page.All
