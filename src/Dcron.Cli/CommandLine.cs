@@ -44,6 +44,12 @@ internal static class CommandLine
     {
         try
         {
+            if (args is ["help", "all", ..])
+            {
+                Help.PrintAll(Build(terminal), terminal.Out);
+                return 0;
+            }
+
             // 'dcron help job' means 'dcron job --help'.
             if (args is ["help", ..]) args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
             var parsed = Build(terminal).Parse(args, Parsing);
@@ -82,6 +88,7 @@ internal static class CommandLine
             JobRun.Build(options),
             LogsVerb.Build(options),
             StatusVerb.Build(options),
+            JobWhy.Build(options),
             ChangeCommands.Build(options),
             CalendarCommands.Build(options),
             CrontabCommands.Build(options),
@@ -97,9 +104,9 @@ internal static class CommandLine
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
             EventsCommands.Build(options),
-            AlertCommands.Build(options),
-            ChannelCommands.Build(options),
-            SilenceCommands.Build(options),
+            AlertCommands.Build(options, ChannelCommands.Build(options)),
+            ChannelCommands.Build(options).AsDuplicate(),
+            SilenceCommands.Build(options).AsDuplicate(),
             AuditVerb.Build(options),
             MigrateCommands.Build(options),
             BackupCommands.Build(options),
@@ -116,7 +123,7 @@ internal static class CommandLine
         foreach (var option in root.Options)
         {
             if (option is not HelpOption { Action: HelpAction help }) continue;
-            option.Action = new HelpWithExamples(help);
+            option.Action = new Help(help);
             // The others would be offered whenever somebody presses the tab key.
             option.Aliases.Clear();
             option.Aliases.Add("-h");

@@ -126,7 +126,7 @@ public sealed class UndoApiSpec : ApiSpec
         {
             Client.Tokens.Clock.Advance(TimeSpan.FromSeconds(1));
             return (await RunAsync("change undo --dry-run")).Error
-                .Contains($"Your last recorded change is 'Create j'. To undo it, run 'dcron change undo {id}'");
+                .Contains($"Your last recorded change is 'Create j'. To undo it, run 'dcron bulk undo {id}'");
         });
 
         (await AskAsync("POST /api/changes/latest/undo")).AssertProblem(409, "refused");

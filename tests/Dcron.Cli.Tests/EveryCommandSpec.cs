@@ -30,9 +30,47 @@ public sealed class EveryCommandSpec
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         var example = run.Out.Split("Example:\n")[1].Trim();
-        Assert.Contains(path, example, StringComparison.Ordinal);
+        // An older spelling teaches the current one.
+        Assert.Contains(path.Replace("job why", "why", StringComparison.Ordinal)[5..], example, StringComparison.Ordinal);
         var words = ShellWords.Split(example[example.IndexOf("dcron", StringComparison.Ordinal)..], out _);
         Assert.Empty(Root.Parse([.. words[1..]]).Errors);
+    }
+
+    [Fact]
+    public async Task Top_level_help_fits_one_screen_and_names_only_real_commands()
+    {
+        var lines = (await CliRun.OfAsync(["--help"])).Out.TrimEnd().Split('\n');
+
+        Assert.InRange(lines.Length, 20, 39);
+        Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
+        var indented = lines.Where(line => line.StartsWith("  ", StringComparison.Ordinal));
+        foreach (var words in indented.Select(line => ShellWords.Split(line.Replace("'s ", " "), out _)))
+            Assert.True(words[0] == "dcron" ? Root.Parse([.. words[1..]]).Errors.Count == 0 : Root.Subcommands.Any(one => one.Name == words[0]), words[0]);
+    }
+
+    [Fact]
+    public async Task Help_all_lists_every_command()
+    {
+        var listed = (await CliRun.OfAsync(["help", "all"])).Out;
+
+        var commands = All(Root, "dcron").Skip(1).Where(one => one.Command.Parents.All(parent => !parent.Hidden));
+        Assert.All(commands, one => Assert.Contains($"  {one.Path} ", listed));
+    }
+
+    [Theory]
+    [InlineData("night", "report")]
+    [InlineData("change undo", "bulk undo")]
+    [InlineData("job why a", "why a")]
+    [InlineData("silence list", "alert silence list")]
+    [InlineData("channel test a", "alert channel test a")]
+    public void A_released_spelling_takes_the_same_options_as_the_current_one(string released, string current)
+    {
+        var (before, now) = (Root.Parse(released), Root.Parse(current));
+
+        Assert.Empty(before.Errors.Concat(now.Errors));
+        Assert.Equal(NamesOf(before), NamesOf(now));
+
+        static IEnumerable<string> NamesOf(ParseResult parsed) => parsed.CommandResult.Command.Options.SelectMany(one => one.Aliases.Append(one.Name));
     }
 
     private static IEnumerable<(string Path, Command Command)> All(Command command, string path) =>

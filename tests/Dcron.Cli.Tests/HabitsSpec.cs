@@ -24,6 +24,11 @@ public sealed class HabitsSpec
 
     [Theory]
     [InlineData("jbo list", "Unknown command 'jbo' for 'dcron'. Did you mean 'dcron job'?")]
+    [InlineData("jbo --help", "Unknown command 'jbo' for 'dcron'. Did you mean 'dcron job'?")]
+    [InlineData("help secret", "Unknown command 'secret' for 'dcron'.")]
+    [InlineData("job lst -h", "Did you mean 'dcron job list'?")]
+    [InlineData("silences", "Did you mean 'dcron alert silence'?")]
+    [InlineData("service install", "Did you mean 'dcrond service'?")]
     [InlineData("jobs", "Did you mean 'dcron job'?")]
     [InlineData("exec list", "Did you mean 'dcron execution'?")]
     [InlineData("job lst", "Did you mean 'dcron job list'?")]

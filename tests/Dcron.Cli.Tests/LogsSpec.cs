@@ -7,6 +7,8 @@ public sealed class LogsSpec
 
     [Theory]
     [InlineData("logs a", "06\n")]
+    [InlineData("logs a --tail 0", "")]
+    [InlineData("logs a --since 150m -n 1", "05\n06\n")]
     [InlineData("logs a -f", "06\n")]
     [InlineData("logs a --since 150m", "05\n06\n")]
     [InlineData("logs a.20261124T040000Z", "04\n")]
@@ -27,7 +29,7 @@ public sealed class LogsSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, $$"""{"items":[{{Armed}}]}"""));
 
-        Assert.Equal(new CliRun(0, "", "Job 'a' has no recorded runs. Run 'dcron job why a' to see why.\n"), await server.RunAsync("logs", "a"));
+        Assert.Equal(new CliRun(0, "", "Job 'a' has no recorded runs. Run 'dcron why a' to see why.\n"), await server.RunAsync("logs", "a"));
     }
 
     [Theory]
@@ -40,7 +42,7 @@ public sealed class LogsSpec
 
         var run = await server.RunAsync("logs", "a");
 
-        Assert.Equal(new CliRun(0, "", "a.20261124T080000Z has not started yet. Run 'dcron job why a' to see what it is waiting for.\n"), run);
+        Assert.Equal(new CliRun(0, "", "a.20261124T080000Z has not started yet. Run 'dcron why a' to see what it is waiting for.\n"), run);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class PauseCommandsSpec
         Assert.Equal(1, labelled.ExitCode);
         Assert.Equal(
             ["dcron: No label pause exists for pool=db. Run 'dcron cluster show' to list the active pauses.",
-             "  To resume jobs that were paused individually or by 'dcron change pause', run 'dcron change resume --label pool=db'."],
+             "  To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label pool=db'."],
             labelled.ErrorLines);
         Assert.Equal("a was not paused\n", (await server.RunAsync("job", "resume", "a")).Out);
     }

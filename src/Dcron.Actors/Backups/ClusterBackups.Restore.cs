@@ -99,7 +99,7 @@ public sealed partial class ClusterBackups
         if (entry.ApplyTo(present).Where(one => ChannelKey.Open(one, keys) is null).Select(one => one.Name).ToList() is [_, ..] locked)
         {
             notes.Add($"These channels cannot send, because this cluster lacks the key of their credentials: {string.Join(", ", locked)}. "
-                + "Enter their credentials again with 'dcron channel set', or copy the source cluster's key files into dcron.alerts.key-dir.");
+                + "Enter their credentials again with 'dcron alert channel set', or copy the source cluster's key files into dcron.alerts.key-dir.");
         }
 
         return notes;

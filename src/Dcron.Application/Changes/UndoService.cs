@@ -33,12 +33,12 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
             throw new RefusalException(
                 ProblemKind.Refused,
                 "Your latest change is unknown, because some changes were not recorded during an upgrade or an outage. "
-                + $"Your last recorded change is '{change.Title}'. To undo it, run 'dcron change undo {change.Header.Id}'.");
+                + $"Your last recorded change is '{change.Title}'. To undo it, run 'dcron bulk undo {change.Header.Id}'.");
         if (change.IsTooLarge)
             throw new RefusalException(
                 ProblemKind.Refused,
                 $"'{change.Title}' cannot be undone because its record exceeded {ChangeHistory.MaxChangeBytes >> 20} MiB. "
-                + "Use job revisions or the trash. To undo an earlier change, pass its ID from 'dcron change list'.");
+                + "Use job revisions or the trash. To undo an earlier change, pass its ID from 'dcron bulk list'.");
         return change;
     }
 
@@ -98,7 +98,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     private static ChangeSummary Only(ChangeAnswer answer, string id) => answer.Changes is [var change] ? change : throw new RefusalException(
         ProblemKind.ChangeNotFound,
         (id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Of(id)}' was not found.")
-        + $" Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron change list'.");
+        + $" Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'.");
 
     private RunningChange Begin(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
     {

@@ -20,7 +20,7 @@ public static class NightText
             lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
         List<JobId> branches = [.. report.Groups.Where(group => !group.Reruns.IsEmpty).Take(1).SelectMany(Branches)];
         if (branches.Count > 0)
-            lines.AddRange(["", $"To rerun: dcron night {window.Exact} {string.Join(' ', branches.Select(job => $"--run-from {job}"))}"]);
+            lines.AddRange(["", $"To rerun: dcron report {window.Exact} {string.Join(' ', branches.Select(job => $"--run-from {job}"))}"]);
         if (report.Groups.SelectMany(group => group.Reruns).Select(due => due.Job).Except(branches).Any())
             lines.Add("Add --run-from for each other failed job.");
         if (site is not null) lines.AddRange(["", NightDigest.Link(site, report.Question)]);

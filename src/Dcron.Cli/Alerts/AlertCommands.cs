@@ -10,9 +10,10 @@ namespace Dcron.Cli.Alerts;
 
 internal static class AlertCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
-        "alert", "Lists and acknowledges alerts, and tests notification channels.",
-        Status(options), List(options), SilenceCommands.Acknowledge(options), Deliveries(options), Test(options));
+    public static Command Build(GlobalOptions options, Command channel) => Noun.Of(
+        "alert", "Lists, acknowledges and silences alerts, and manages notification channels.",
+        Status(options), List(options), SilenceCommands.Acknowledge(options), SilenceCommands.Build(options), channel,
+        Deliveries(options), Test(options));
 
     private static Verb Status(GlobalOptions options) => new(
         "status",
@@ -117,7 +118,7 @@ internal static class AlertCommands
         foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + StateOf(one), one.Cause);
         if (channels.Count > 0) channels.Print(terminal);
-        else terminal.Out.WriteLine("No notification channels are configured. Add one with 'dcron channel set' or on the Alerts page.");
+        else terminal.Out.WriteLine("No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.");
         terminal.Out.WriteLine();
         if (open.Count == 0) terminal.Out.WriteLine("No alerts are firing.");
         else open.Print(terminal);

@@ -8,7 +8,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Alerts;
 
-/// <summary>The commands that hold back notifications: <c>dcron silence</c>, and <c>dcron alert ack</c>.</summary>
+/// <summary>The commands that hold back notifications: <c>dcron alert silence</c>, and <c>dcron alert ack</c>.</summary>
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>
@@ -54,7 +54,7 @@ internal static class SilenceCommands
         var verb = new Verb(
             "create",
             "Holds back the notifications of matching alerts. Alerts that still fire when the silence expires are notified then.",
-            "dcron silence create 'backup-*' --until 2h --reason 'disk replacement'",
+            "dcron alert silence create 'backup-*' --until 2h --reason 'disk replacement'",
             options,
             async (parsed, session, cancel) =>
             {
@@ -71,7 +71,7 @@ internal static class SilenceCommands
                 var silence = answer.Value;
                 session.Say(answer, silence.Id, $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}");
                 foreach (var unmatched in await UnmatchedAsync(session.Api, silence, cancel))
-                    session.Terminal.Note($"Nothing matches {unmatched} now. If it is mistyped, run 'dcron silence delete {silence.Id}'.");
+                    session.Terminal.Note($"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'.");
             })
         { jobs, labels, nodes, kinds, until };
         reason.AddTo(verb);
@@ -85,7 +85,7 @@ internal static class SilenceCommands
     private static Verb List(GlobalOptions options) => new(
         "list",
         "Lists the active silences.",
-        "dcron silence list",
+        "dcron alert silence list",
         options,
         async (_, session, cancel) =>
         {
@@ -101,11 +101,11 @@ internal static class SilenceCommands
 
     private static Verb Delete(GlobalOptions options)
     {
-        var id = new Argument<string>("id") { Description = "Silence ID, as shown by 'dcron silence list'." };
+        var id = new Argument<string>("id") { Description = "Silence ID, as shown by 'dcron alert silence list'." };
         return new Verb(
             "delete",
             "Ends a silence early.",
-            "dcron silence delete 3f9a1c7e52d0",
+            "dcron alert silence delete 3f9a1c7e52d0",
             options,
             async (parsed, session, cancel) =>
             {

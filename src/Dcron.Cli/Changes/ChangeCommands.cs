@@ -13,7 +13,7 @@ internal static class ChangeCommands
     private delegate JsonNode Body(ParseResult parsed, Terminal terminal);
 
     public static Command Build(GlobalOptions options) => Noun.Of(
-        "change",
+        "bulk",
         "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
         Edit(options),
         Pause(options),
@@ -82,7 +82,7 @@ internal static class ChangeCommands
     }
 
     private static Verb List(GlobalOptions options) => new(
-        "list", "Lists the cluster's recent changes, newest first.", "dcron change list", options,
+        "list", "Lists the cluster's recent changes, newest first.", "dcron bulk list", options,
         async (_, session, cancel) =>
         {
             var changes = await session.Api.ListChangesAsync(cancel);
@@ -99,12 +99,12 @@ internal static class ChangeCommands
     {
         var id = new Argument<string>("ID")
         {
-            Description = "ID from 'dcron change list'; 'latest' is your last change that is not fully undone.", DefaultValueFactory = _ => "latest",
+            Description = "ID from 'dcron bulk list'; 'latest' is your last change that is not fully undone.", DefaultValueFactory = _ => "latest",
         };
         var flow = new ChangeFlow();
         return flow.AddTo(new Verb(
             "undo", "Reverts a change, except for fields that have been modified since. Repeat it to go further back.",
-            "dcron change undo 4f1d09ab37", options,
+            "dcron bulk undo 4f1d09ab37", options,
             (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel))
         { id });
     }
@@ -136,7 +136,7 @@ internal static class ChangeCommands
     private static Verb Of(string action, string description, string example, GlobalOptions options, Body read)
     {
         var flow = new ChangeFlow();
-        return flow.AddTo(new Verb(action, description, $"dcron change {action} {example}", options, async (parsed, session, cancel) =>
+        return flow.AddTo(new Verb(action, description, $"dcron bulk {action} {example}", options, async (parsed, session, cancel) =>
         {
             var body = read(parsed, session.Terminal);
             body["action"] = action;

@@ -35,7 +35,7 @@ internal sealed class ChangeFlow
 
     public async Task UndoAsync(string id, ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.WrongCall($"'{id}' is not a valid change ID. See 'dcron change list'.");
+        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.WrongCall($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
         var forecast = await session.Api.ForecastUndoAsync(id, cancel);
         if (!IsWanted(forecast, parsed, session)) return;
         // The latest may be another by now.
@@ -90,9 +90,9 @@ internal sealed class ChangeFlow
         session.Say(answer, id, $"{state}: {change.Title}");
         Unreached.Note(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))
-            session.Terminal.Note($"To undo: dcron change undo {id}");
+            session.Terminal.Note($"To undo: dcron bulk undo {id}");
         else if (change.CanUndo)
-            session.Terminal.Note("'dcron change undo' retries this change. To go further back, pass an ID from 'dcron change list'.");
+            session.Terminal.Note("'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'.");
         if (state is not ("done" or "undone"))
             throw Failure.Refused($"only {change.Done} of {change.Steps} changes were applied", [.. Reasons(change.Refused)]);
     }

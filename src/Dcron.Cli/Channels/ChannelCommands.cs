@@ -25,7 +25,7 @@ internal static class ChannelCommands
     private static Verb List(GlobalOptions options) => new(
         "list",
         "Lists the managed channels and those in configuration files.",
-        "dcron channel list",
+        "dcron alert channel list",
         options,
         async (_, session, cancel) =>
         {
@@ -34,7 +34,7 @@ internal static class ChannelCommands
             {
                 var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
                 foreach (var one in channels) grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
-                if (grid.Count == 0) session.Terminal.Note("No channels found. Add one with 'dcron channel set NAME type=slack --ask url'.");
+                if (grid.Count == 0) session.Terminal.Note("No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'.");
                 else grid.Print(session.Terminal);
             });
             if (session.ForPeople && answer.Any(item => item.Value.Status != "ok")) await ServerFindings.NoteChannelsAsync(session, cancel);
@@ -46,7 +46,7 @@ internal static class ChannelCommands
         return new Verb(
             "show",
             "Shows a channel's settings and its latest delivery. Credentials are listed by name only.",
-            "dcron channel show ops",
+            "dcron alert channel show ops",
             options,
             async (parsed, session, cancel) => session.Print(
                 await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel), one => [one.Name], one => Print(session.Terminal, one)))
@@ -59,7 +59,7 @@ internal static class ChannelCommands
         return new Verb(
             "delete",
             "Deletes a managed channel and its credentials. Its pending notifications are not sent.",
-            "dcron channel delete ops",
+            "dcron alert channel delete ops",
             options,
             async (parsed, session, cancel) =>
             {
@@ -78,7 +78,7 @@ internal static class ChannelCommands
         return new Verb(
             "test",
             "Sends a test alert to a channel and shows the receiver's response. Exits with 1 if the delivery fails.",
-            "dcron channel test ops",
+            "dcron alert channel test ops",
             options,
             async (parsed, session, cancel) =>
             {

@@ -12,7 +12,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Channels;
 
-/// <summary><c>dcron channel set</c>. No message quotes an argument, because it may be a credential.</summary>
+/// <summary><c>dcron alert channel set</c>. No message quotes an argument, because it may be a credential.</summary>
 internal static class ChannelSet
 {
     public static Verb Build(GlobalOptions options)
@@ -28,7 +28,7 @@ internal static class ChannelSet
         return new Verb(
             "set",
             "Creates a managed channel, or changes the given settings and keeps the others.",
-            "dcron channel set ops type=slack labels=team=billing --ask url",
+            "dcron alert channel set ops type=slack labels=team=billing --ask url",
             options,
             async (parsed, session, cancel) =>
             {
@@ -45,11 +45,13 @@ internal static class ChannelSet
                 var stored = SettingsOf(before);
                 var values = Apply(stored, given);
                 if (stored.IsEmpty && !values.ContainsKey("type"))
-                    throw Failure.WrongCall($"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron channel list' for the names.");
+                    throw Failure.WrongCall(
+                            $"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron alert channel list' for the names.");
                 var answer = await session.Api.PutChannelAsync(channel, ChannelDocument.Write(values).GetRawText(), cancel);
                 session.Say(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
                 ChannelCommands.NoteUnreached(terminal, answer.Value.Unreached);
-                if (before?.Status == "failing") terminal.Note($"Run 'dcron channel test {channel}'. If it succeeds, the rejected alerts are sent again.");
+                if (before?.Status == "failing")
+                        terminal.Note($"Run 'dcron alert channel test {channel}'. If it succeeds, the rejected alerts are sent again.");
                 foreach (var unmatched in await UnmatchedFilters.OfJobsAsync(session.Api, Given("jobs"), Given("labels"), cancel))
                     terminal.Note($"Nothing matches {unmatched} now. Check that it is not mistyped.");
 

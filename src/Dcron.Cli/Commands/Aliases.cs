@@ -7,12 +7,16 @@ internal static class Aliases
 {
     private static readonly Dictionary<string, string> OfVerbs = new() { ["list"] = "ls", ["show"] = "get", ["delete"] = "rm", ["remove"] = "rm" };
 
+    // The names in release 0.3.0.
+    private static readonly Dictionary<string, string> Released = new() { ["report"] = "night", ["bulk"] = "change" };
+
     // Elsewhere --from is a URL, a future time, or the start of a range to run.
     private static readonly string[] LookBack = ["list", "why", "audit"];
 
     public static void AddTo(Command command)
     {
         if (command is Verb && OfVerbs.TryGetValue(command.Name, out var alias)) command.Aliases.Add(alias);
+        if (Released.TryGetValue(command.Name, out var released)) command.Aliases.Add(released);
         foreach (var option in command.Options)
         {
             if (option.Name == "--label") option.Aliases.Add("-l");

@@ -11,7 +11,7 @@ internal static class UsageErrors
     /// <exception cref="Failure">The command line has a parse error or an unknown option.</exception>
     public static void Check(ParseResult parsed)
     {
-        if (parsed.Action is ParseErrorAction) throw Of(parsed, Describe(parsed));
+        if (parsed.Action is ParseErrorAction || (parsed.Action is Help && UnknownCommand(parsed) is not null)) throw Of(parsed, Describe(parsed));
         if (FindUnknownOption(parsed) is { } unknown) throw Of(parsed, UnknownOption(parsed, unknown));
     }
 
@@ -39,8 +39,10 @@ internal static class UsageErrors
     private static string Describe(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var available = string.Join(", ", command.Subcommands.Select(child => child.Name));
-        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) is { } unknown)
+        var available = command is RootCommand
+            ? "status, job, run, logs, why, report, alert, and more in 'dcron help all'"
+            : string.Join(", ", command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name));
+        if (UnknownCommand(parsed) is { } unknown)
         {
             var hint = SimilarCommand(parsed, unknown) is { } similar ? $"Did you mean '{similar}'?" : $"Available commands: {available}";
             return $"Unknown command '{WithoutValue(unknown)}' for '{PathOf(parsed)}'. {hint}";
@@ -52,6 +54,9 @@ internal static class UsageErrors
             : parsed.UnmatchedTokens.Aggregate(
                 string.Join(' ', parsed.Errors.Select(Reword).Distinct()), (text, token) => text.Replace($"'{token}'", $"'{WithoutValue(token)}'"));
     }
+
+    private static string? UnknownCommand(ParseResult parsed) =>
+        parsed.CommandResult.Command.Subcommands.Count > 0 ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) : null;
 
     private static string Reword(ParseError error)
     {
@@ -72,6 +77,7 @@ internal static class UsageErrors
     private static string? SimilarCommand(ParseResult parsed, string typed)
     {
         var (root, command) = (parsed.RootCommandResult.Command, parsed.CommandResult.Command);
+        if (command == root && typed is ("service" or "init" or "join")) return $"dcrond {typed}";
         // The word order of kubectl, as in 'dcron get jobs'.
         if (command == root && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..]
             && root.Subcommands.FirstOrDefault(child => child.Name + "s" == plural && child.Subcommands.Any(verb => verb.Name == "list")) is { } noun)
@@ -86,7 +92,9 @@ internal static class UsageErrors
             return command == root ? $"dcron job {misplaced.Name}" : $"dcron {misplaced.Name}";
         }
 
-        return Typos.Closest(typed, [.. command.Subcommands.Select(child => child.Name)]) is { } similar ? $"{PathOf(parsed)} {similar}" : null;
+        return Typos.Closest(typed, [.. command.Subcommands.Select(child => child.Name)]) is not { } similar ? null
+            : command == root && similar is ("silence" or "channel") ? $"dcron alert {similar}"
+            : $"{PathOf(parsed)} {similar}";
     }
 
     private static string UnknownOption(ParseResult parsed, string typed)

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Help;
-using System.CommandLine.Invocation;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
@@ -37,29 +35,17 @@ internal sealed class Verb : Command
 /// <summary>A noun: nothing by itself, a group of verbs.</summary>
 internal static class Noun
 {
-    public static Command Of(string name, string description, params ReadOnlySpan<Verb> verbs)
+    public static Command Of(string name, string description, params ReadOnlySpan<Command> verbs)
     {
         var noun = new Command(name, description);
         foreach (var verb in verbs) noun.Add(verb);
         return noun;
     }
-}
 
-/// <summary>The library's help, and below it the examples: of a verb its own, of a noun those of its verbs.</summary>
-internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
-{
-    public override bool ClearsParseErrors => true;
-
-    public override int Invoke(ParseResult parseResult)
+    /// <summary>A released spelling of a command that now has a better one. It keeps working, and only <c>dcron help all</c> lists it.</summary>
+    public static Command AsDuplicate(this Command command)
     {
-        help.Invoke(parseResult);
-        var command = parseResult.CommandResult.Command;
-        List<string> examples = command is Verb verb ? [verb.Example] : [.. command.Subcommands.OfType<Verb>().Select(v => v.Example)];
-        if (examples.Count == 0) return 0;
-
-        var output = parseResult.InvocationConfiguration.Output;
-        output.WriteLine(examples.Count == 1 ? "Example:" : "Examples:");
-        foreach (var example in examples) output.WriteLine("  " + example);
-        return 0;
+        command.Hidden = true;
+        return command;
     }
 }

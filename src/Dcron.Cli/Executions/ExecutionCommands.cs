@@ -11,7 +11,7 @@ internal static class ExecutionCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
         "execution", "Lists, inspects, kills or marks executions, and deletes their output.",
-        ExecutionList.Build(options), Show(options), Output(options), ExecutionKill.Build(options), ExecutionMark.Build(options),
+        ExecutionList.Build(options), Show(options), Output(options).AsDuplicate(), ExecutionKill.Build(options), ExecutionMark.Build(options),
         OutputDeletion.Build(options));
 
     private static Verb Show(GlobalOptions options)
@@ -46,7 +46,8 @@ internal static class ExecutionCommands
             "Prints the output of each attempt of an execution.",
             "dcron execution output nightly-backup.20261124T030000Z --follow",
             options,
-            (parsed, session, cancel) => ExecutionOutput.PrintAsync(session, Checked(parsed.GetRequiredValue(id)), parsed.GetValue(follow), cancel))
+            (parsed, session, cancel) =>
+                ExecutionOutput.PrintAsync(session, Checked(parsed.GetRequiredValue(id)), parsed.GetValue(follow), null, cancel))
         { id, follow };
     }
 

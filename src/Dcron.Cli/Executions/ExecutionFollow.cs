@@ -21,6 +21,9 @@ internal sealed class ExecutionFollow(Session session, string id)
     /// <summary>False: only wait for the outcome.</summary>
     public bool PrintsOutput { get; init; } = true;
 
+    /// <summary>How many of the lines that an attempt has already written are printed; null: all.</summary>
+    public int? Tail { get; init; }
+
     /// <summary>The server has just accepted it, so even the first request is retried.</summary>
     public bool IsKnownToExist { get; init; }
 
@@ -81,6 +84,8 @@ internal sealed class ExecutionFollow(Session session, string id)
     {
         Task<HttpResponseMessage> Open(string? last) =>
             RetryWhileUnavailable.AskAsync(session.Terminal, () => session.Api.OpenOutputAsync(id, attempt.Node, attempt.Number, last, cancel), cancel);
+        var written = Tail is null ? "" : attempt.Output ?? await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel);
+        using var printer = new OutputPrinter(session.Terminal, OutputPrinter.LinesBefore(written, Tail));
         var feed = new EventFeed(Open, session.Terminal);
         await foreach (var json in feed.ReadAsync(cancel))
         {
@@ -88,7 +93,7 @@ internal sealed class ExecutionFollow(Session session, string id)
             if (json.Raw(nameof(OutputEvent.Text)) is null) return;
             var part = ResponseReader.Read<OutputEvent>(json);
             if (part.Skipped > 0) session.Terminal.Note($"{part.Skipped} bytes of output omitted here");
-            session.Terminal.Out.Write(part.Text);
+            printer.Write(part.Text);
             session.Terminal.Out.Flush();
         }
     }

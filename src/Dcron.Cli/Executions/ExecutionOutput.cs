@@ -9,14 +9,14 @@ namespace Dcron.Cli.Executions;
 /// <summary>Prints the output of an execution's attempts.</summary>
 internal static class ExecutionOutput
 {
-    public static async Task PrintAsync(Session session, string id, bool follow, CancellationToken cancel)
+    public static async Task PrintAsync(Session session, string id, bool follow, int? tail, CancellationToken cancel)
     {
-        var execution = follow ? await new ExecutionFollow(session, id).RunAsync(cancel) : await session.Api.GetExecutionAsync(id, cancel);
+        var execution = follow ? await new ExecutionFollow(session, id) { Tail = tail }.RunAsync(cancel) : await session.Api.GetExecutionAsync(id, cancel);
         // It has been printed as it was written.
         if (follow && session.ForPeople) return;
         var attempts = new List<AttemptResponse>();
         foreach (var attempt in session.ForPeople ? execution.Value.Attempts : []) attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
-        session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, attempts));
+        session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, attempts, tail));
     }
 
     // The execution includes an attempt's output only after the attempt has finished.
@@ -35,7 +35,7 @@ internal static class ExecutionOutput
     }
 
     // One attempt alone is printed as it is, so that its output can be piped; several need a line that tells them apart.
-    private static void PrintOutputs(Terminal terminal, List<AttemptResponse> attempts)
+    private static void PrintOutputs(Terminal terminal, List<AttemptResponse> attempts, int? tail)
     {
         if (attempts.Count == 0) terminal.Note("The execution has no attempts.");
         foreach (var attempt in attempts)
@@ -43,7 +43,7 @@ internal static class ExecutionOutput
             var who = AttemptText.Who(attempt);
             if (attempts.Count > 1) terminal.Out.WriteLine($"==> {who} <==");
             var output = attempt.Output ?? "";
-            terminal.Out.Write(output);
+            using (var printer = new OutputPrinter(terminal, OutputPrinter.LinesBefore(output, tail))) printer.Write(output);
             if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
             var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.Display(stored)}" : null;
             if (attempt.Output is null || (output.Length == 0 && reason is not null))

@@ -27,6 +27,7 @@ internal static class LogsVerb
         {
             Description = "Print every execution due since this time, or in the last 2h, 1d and so on, oldest first.", HelpName = "TIME",
         };
+        var tail = new Option<int?>("--tail", "-n") { Description = "Print only the last N lines of each attempt.", HelpName = "N" };
         return new Verb(
             "logs",
             "Prints the output of a job's running or most recent execution.",
@@ -36,10 +37,12 @@ internal static class LogsVerb
             {
                 var (wanted, follows) = (parsed.GetRequiredValue(target), parsed.GetValue(follow));
                 var from = TimeText.InstantOf(parsed, since, session.Terminal);
+                var lines = parsed.GetValue(tail);
+                if (lines < 0) throw Failure.WrongCall("--tail requires a number of lines, 0 or more.");
                 if (wanted.Contains('.', StringComparison.Ordinal))
                 {
                     if (from is not null) throw Failure.WrongCall("--since requires a job name, not an execution ID.");
-                    await ExecutionOutput.PrintAsync(session, ExecutionCommands.Checked(wanted), follows, cancel);
+                    await ExecutionOutput.PrintAsync(session, ExecutionCommands.Checked(wanted), follows, lines, cancel);
                     return;
                 }
 
@@ -47,10 +50,10 @@ internal static class LogsVerb
                 var (found, waiting) = await FindAsync(session, job, from, cancel);
                 if (found.Count == 0 && waiting is not null)
                     session.Terminal.Note($"{waiting.Id} has not started yet. "
-                        + (follows ? "Waiting for it." : $"Run 'dcron job why {job}' to see what it is waiting for."));
+                        + (follows ? "Waiting for it." : $"Run 'dcron why {job}' to see what it is waiting for."));
                 else if (found.Count == 0)
                     session.Terminal.Note($"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
-                        + (follows ? "Waiting for the next one." : $"Run 'dcron job why {job}' to see why."));
+                        + (follows ? "Waiting for the next one." : $"Run 'dcron why {job}' to see why."));
                 while (follows && found.Count == 0)
                 {
                     await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
@@ -61,10 +64,10 @@ internal static class LogsVerb
                 {
                     session.Terminal.Out.Flush();
                     session.Terminal.Note($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
-                    await ExecutionOutput.PrintAsync(session, execution.Id, follows && execution.Outcome is null, cancel);
+                    await ExecutionOutput.PrintAsync(session, execution.Id, follows && execution.Outcome is null, lines, cancel);
                 }
             })
-        { target, follow, since };
+        { target, follow, since, tail };
     }
 
     /// <returns>Oldest first. Without <paramref name="since"/>, at most one. Also the oldest execution that is waiting to start.</returns>

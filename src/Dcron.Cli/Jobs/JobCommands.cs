@@ -16,7 +16,7 @@ internal static class JobCommands
         JobEdit.Build(options),
         JobDelete.Build(options),
         JobRestore.Build(options),
-        JobRun.BuildLenient(options),
+        JobRun.BuildLenient(options).AsDuplicate(),
         ExecutionKill.BuildForJob(options),
         JobPauses.Pause(options),
         JobPauses.Resume(options),
@@ -24,5 +24,5 @@ internal static class JobCommands
         JobNext.Build(options),
         JobHistory.Build(options),
         JobRevisions.Build(options),
-        JobWhy.Build(options));
+        JobWhy.Build(options).AsDuplicate());
 }

@@ -111,7 +111,7 @@ internal static class JobPauses
         {
             throw Failure.Refused(
                 $"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.",
-                [$"To resume jobs that were paused individually or by 'dcron change pause', run 'dcron change resume --label {label}'."]);
+                [$"To resume jobs that were paused individually or by 'dcron bulk pause', run 'dcron bulk resume --label {label}'."]);
         }
     }
 

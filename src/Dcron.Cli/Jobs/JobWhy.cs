@@ -22,7 +22,7 @@ internal static class JobWhy
         return new Verb(
             "why",
             "Explains why a job did or did not run. Covers the last 20 due times unless you specify a time or range.",
-            "dcron job why nightly-backup 2026-11-24T03:00:00Z",
+            "dcron why nightly-backup 2026-11-24T03:00:00Z",
             options,
             async (parsed, session, cancel) =>
             {
@@ -48,7 +48,7 @@ internal static class JobWhy
         if (grid.Count == 0)
         {
             terminal.Note(hasRange
-                ? "The job was not due in this range. Run 'dcron job why NAME TIME' to see why it was not due at a specific time."
+                ? "The job was not due in this range. Run 'dcron why NAME TIME' to see why it was not due at a specific time."
                 : $"The job has no recent due times. Run 'dcron job history {answer.Job}' to list its executions, including manual runs.");
             return;
         }

@@ -22,15 +22,15 @@ internal static class NightVerb
         };
         var consent = new Confirmation();
         return new Verb(
-            "night",
+            "report",
             "Shows the run report: scheduled, failed and missed runs, grouped by root cause. Can also rerun a failed dependency chain.",
-            "dcron night since friday --label team=billing",
+            "dcron report since friday --label team=billing",
             options,
             async (parsed, session, cancel) =>
             {
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
-                    throw Failure.WrongCall($"Unknown option '{unknown}'. Run 'dcron night --help' for usage.");
+                    throw Failure.WrongCall($"Unknown option '{unknown}'. Run 'dcron report --help' for usage.");
                 var filter = new NightFilter(
                     string.Join(' ', words), parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal), parsed.GetValue(label), parsed.GetValue(owner));
                 if (parsed.GetValue(from) is not [_, ..] jobs) await ShowAsync(session, filter, cancel);

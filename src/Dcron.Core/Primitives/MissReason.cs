@@ -68,7 +68,7 @@ public static class MissReasons
     {
         MissReason.Drained => "It runs again after 'dcron node undrain'.",
         MissReason.NoNode => "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
-        MissReason.Misfire => $"If the run is still needed, start it with 'dcron job run {job}'.",
+        MissReason.Misfire => $"If the run is still needed, start it with 'dcron run {job}'.",
         MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
         MissReason.Upstream => "Repair and rerun the upstream job.",
         MissReason.UpstreamMissing => "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
@@ -80,6 +80,6 @@ public static class MissReasons
         MissReason.LimitFull => "Find the runs that hold the limit with 'dcron job list --state running'. Kill one, or raise the limit in dcron.limits.",
         MissReason.Hung => $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
         MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
-        _ => $"Run 'dcron job why {job}' for its latest due times.",
+        _ => $"Run 'dcron why {job}' for its latest due times.",
     };
 }

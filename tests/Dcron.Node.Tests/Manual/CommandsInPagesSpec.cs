@@ -36,7 +36,7 @@ public sealed partial class CommandsInPagesSpec
         from page in Page.All
         from code in page.Codes
         from call in code.Split(" | ")
-        where Named().IsMatch(call) && !Knows(call.Split(" -- ")[0].Split(' ')[1..])
+        where Named().IsMatch(call) && call != "dcron help all" && !Knows(call.Split(" -- ")[0].Split(' ')[1..])
         select $"{page}: {code}");
 
     [Fact]

@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+using Dcron.Cli.Output;
+
+namespace Dcron.Cli.Executions;
+
+/// <summary>
+/// Prints one attempt's output. Stored output has a symbol in place of each escape character, so that a job cannot control the reader's terminal.
+/// Only colours and styles are turned back, and only on a terminal.
+/// </summary>
+/// <param name="linesToSkip">From the beginning.</param>
+internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
+{
+    private string unfinished = "";
+    private bool hasStyled;
+
+    /// <summary>How many lines come before the last <paramref name="tail"/>.</summary>
+    public static int LinesBefore(string output, int? tail) =>
+        Math.Max(0, output.AsSpan().Count('\n') + (output is [.., not '\n'] ? 1 : 0) - (tail ?? int.MaxValue));
+
+    public void Write(string text)
+    {
+        var start = 0;
+        while (linesToSkip > 0)
+        {
+            start = text.IndexOf('\n', start) + 1;
+            if (start == 0) return;
+            linesToSkip--;
+        }
+
+        text = unfinished + text[start..];
+        if (terminal.HasColours)
+        {
+            // A sequence may be split between two parts of a stream.
+            unfinished = UnfinishedStyle().Match(text).Value;
+            hasStyled |= Style().IsMatch(text);
+            text = Style().Replace(text[..^unfinished.Length], "\e");
+        }
+
+        terminal.Out.Write(text);
+    }
+
+    public void Dispose() => terminal.Out.Write(unfinished + (hasStyled ? "\e[0m" : ""));
+
+    [GeneratedRegex(@"\u241B(?=\[[0-9;]{0,64}m)", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex Style();
+
+    [GeneratedRegex(@"\u241B(\[[0-9;]{0,64})?\z", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex UnfinishedStyle();
+}
