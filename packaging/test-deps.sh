@@ -38,8 +38,6 @@ missing_packages() {
     command -v chromium-headless-shell >/dev/null || echo chromium-headless-shell
     # For the unpacked Postfix. Its other libraries come with PostgreSQL.
     compgen -G "/usr/lib/*/libnsl.so.2" >/dev/null || echo libnsl2
-    # The letters of the UI in its screenshots.
-    compgen -G "/usr/share/fonts/opentype/inter/*" >/dev/null || echo fonts-inter
   fi
   if wanted bench; then
     [[ -x /usr/sbin/nginx ]] || command -v nginx >/dev/null || echo nginx-light

@@ -28,6 +28,7 @@ internal static class Notices
             texts.AddRange(files.Where(HasTerms).Select(file => (package, File.ReadAllText(file.FullName))));
         }
 
+        texts.Add(("Inter (the web UI's font)", File.ReadAllText(Path.Combine("packaging", "Inter-LICENSE.txt"))));
         foreach (var same in texts.GroupBy(each => each.Text, each => each.Package)) list.Append($"\n==== {string.Join(", ", same)}\n\n{same.Key}\n");
         return list.ToString();
     }

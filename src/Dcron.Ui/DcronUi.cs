@@ -40,7 +40,7 @@ public static class DcronUi
             .AddScoped<CircuitHandler, OrderedCircuit>()
             .AddScoped(SharedViews.Of)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Cluster)
-            .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Now)
+            .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Summaries)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Timelines);
     }
 

@@ -16,6 +16,9 @@ public sealed record JobQuery(string? Text, JobLabel? Label, string? State, stri
 
     /// <summary>A further condition, for what depends on the nodes or the time.</summary>
     public Func<JobView, bool>? Where { get; init; }
+
+    /// <summary>Jobs that come before all others, whatever the order. Only for selections by offset.</summary>
+    public IReadOnlySet<JobId>? First { get; init; }
 }
 
 /// <summary>Jobs that are equal in it come by name; those that have no such time come last in either direction.</summary>

@@ -128,7 +128,8 @@ public sealed class JobReadModel
                 index++;
                 if (!filter.Takes(row)) continue;
                 total++;
-                var position = new Position(row.KeyIn(query.Sort, query.Descending), Turned(2 * index));
+                var key = query.First?.Contains(row.Name) == true ? long.MinValue : row.KeyIn(query.Sort, query.Descending);
+                var position = new Position(key, Turned(2 * index));
                 if (behind is { } b && position.CompareTo(b) >= 0) continue;
                 left++;
                 if (first.Count < wanted) first.Enqueue(row.Job, position);

@@ -16,10 +16,11 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Whoever is limited to labels sees their jobs' alerts and whether those arrived, and no name of another's job.</summary>
-    public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel, string search = "")
+    public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel, string search = "", JobLabel? label = null)
     {
         var caller = access.Demand(Right.See);
-        var shown = await keeper.AskAsync(new ShowAlerts(caller.Labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) }, cancel);
+        var labels = label is { } wanted ? caller.Labels.Add(wanted) : caller.Labels;
+        var shown = await keeper.AskAsync(new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) }, cancel);
         return !caller.IsLimited ? shown : shown with
         {
             Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
@@ -63,7 +64,7 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     private static string WhyNone(TestAlert test, List<string> channels) => test switch
     {
         _ when channels.Count == 0 =>
-            "No notification channels are configured. Add one with 'dcron channel set' or on the Alerts page.",
+            "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.",
         { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
             $"Unknown channel '{Excerpt.Of(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
         { Job.Length: > 0 } =>

@@ -43,7 +43,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         var change = new Change("silence.delete", $"silence/{Excerpt.Of(id)}");
         var caller = access.Demand(Right.Operate, change);
         var notFound = new RefusalException(
-            ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; see 'dcron silence list'.");
+            ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; see 'dcron alert silence list'.");
         var all = caller.IsLimited ? (await alerts.AskAsync(new ShowAlerts([], "", "", Limit: 0), cancel)).Silences : [];
         if (all.Any(silence => silence.Id == id && !silence.IsWithin(caller.Labels)))
         {

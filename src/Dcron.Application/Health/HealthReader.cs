@@ -48,8 +48,9 @@ public sealed class HealthReader(
         var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
         if (!isProbe) checks.Add(Check("nodes", async () => NodeChecks.Of(await nodes, shown?.List, clock.GetUtcNow())));
         if (shown is not null) checks.Add(isProbe ? Task.FromResult(ProbeWork(shown)) : ReadWorkAsync(shown));
+        var firing = 0;
         if (shown is not null && !isProbe) checks.AddRange(Check("alerts", ReadAlertsAsync), Check("channels", ReadChannelsAsync));
-        return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)]);
+        return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)]) { FiringAlerts = firing };
 
         async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
         {
@@ -66,7 +67,7 @@ public sealed class HealthReader(
         }
 
         async Task<IEnumerable<Finding>> ReadAlertsAsync() =>
-            JobChecks.Alerts((await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount);
+            JobChecks.Alerts(firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount);
 
         async Task<IEnumerable<Finding>> ReadChannelsAsync() => caller.May(Right.SeeAll) ? JobChecks.Channels(await channels.ReadAsync(stop)) : [];
 

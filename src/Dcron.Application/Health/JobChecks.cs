@@ -49,7 +49,7 @@ internal static class JobChecks
         {
             findings.Add(new Finding(
                 "channels", "no-channel", Severity.Advice, "there is no notification channel, so nobody is notified when a job fails",
-                "Add one on the Alerts page of the web UI, or with 'dcron channel set NAME type=slack --ask url'."));
+                "Add one on the Alerts page of the web UI, or with 'dcron alert channel set NAME type=slack --ask url'."));
         }
 
         return findings.Count > 0 ? findings : [Finding.Ok("channels", count == 1 ? "1 notification channel" : $"{count} notification channels")];
@@ -58,7 +58,7 @@ internal static class JobChecks
     private static Finding ProblemOf(ChannelInfo channel) => (channel.Status == ChannelStatus.Failing
         ? new Finding(
             "channels", "channel-failing", Severity.Warning, $"{channel.Name} is failing, because {channel.Problem}",
-            $"Correct the channel or its receiver, and run 'dcron channel test {channel.Name}'.")
+            $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'.")
         : new Finding("channels", "channel-broken", Severity.Warning, $"{channel.Name} cannot send: {channel.Problem}", "")) with
     {
         Subject = $"channel/{channel.Name}",

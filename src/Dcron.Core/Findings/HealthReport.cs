@@ -11,6 +11,9 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
     /// <summary>The most severe first, and causes before their effects.</summary>
     public ImmutableArray<Finding> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(Rank)];
 
+    /// <summary>How many of the caller's alerts are firing; 0 if that was not asked.</summary>
+    public int FiringAlerts { get; init; }
+
     public Severity Severity => Problems.IsEmpty ? Severity.Ok : Problems[0].Severity;
 
     public string Verdict => Severity switch { Severity.Critical => "unhealthy", Severity.Warning => "degraded", _ => "healthy" };

@@ -91,8 +91,8 @@ public static class JobFindings
         var (check, what, remedy) = kind switch
         {
             AlertKind.Paused => ("work", "cannot run", $"Correct the cause, then run 'dcron job resume {name}'."),
-            AlertKind.Late => ("work", "missed start time", $"Run 'dcron job why {name}' for its start delays."),
-            AlertKind.Overdue => (RunsCheck, "missed deadline", $"Run 'dcron job why {name}' for its latest due times."),
+            AlertKind.Late => ("work", "missed start time", $"Run 'dcron why {name}' for its start delays."),
+            AlertKind.Overdue => (RunsCheck, "missed deadline", $"Run 'dcron why {name}' for its latest due times."),
             AlertKind.TooLong => (RunsCheck, "exceeded max duration", $"Read 'dcron logs {name}'. If it hangs, run 'dcron job kill {name}'."),
             AlertKind.TooShort => (RunsCheck, "finished too quickly", $"Read 'dcron logs {name}'."),
             _ => (RunsCheck, kind == AlertKind.Lost ? "lost" : "failed", $"Read 'dcron logs {name}', correct the cause, and run the job again."),

@@ -32,6 +32,23 @@ public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcom
 
     public RecentOutcomes With(Outcome latest) => new(((Packed << Bits) | (long)latest) & All);
 
+    public int Failures() => this.Count(IsFailure);
+
+    /// <summary>Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not count.</summary>
+    public bool IsFlapping()
+    {
+        var (recoveries, hasFailed) = (0, false);
+        for (var i = Count - 1; i >= 0; i--)
+        {
+            if (hasFailed && this[i] == Outcome.Succeeded) recoveries++;
+            hasFailed = IsFailure(this[i]) || (hasFailed && this[i] != Outcome.Succeeded);
+        }
+
+        return recoveries >= 3;
+    }
+
+    private static bool IsFailure(Outcome outcome) => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost;
+
     public IEnumerator<Outcome> GetEnumerator()
     {
         for (var i = 0; i < Count; i++) yield return this[i];

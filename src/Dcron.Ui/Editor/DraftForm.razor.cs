@@ -55,6 +55,10 @@ public sealed partial class DraftForm
         ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
         : null;
 
+    private string Kind => Draft.Text("work.kind");
+
+    private string Zone => Draft.Text("timezone") is { Length: > 0 } zone ? zone : "UTC";
+
     private bool IsAfter => Draft.Has("after");
 
     private bool IsLocked => Draft.Unreadable is not null;

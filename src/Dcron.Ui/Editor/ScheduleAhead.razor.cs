@@ -12,7 +12,7 @@ namespace Dcron.Ui.Editor;
 /// <summary>When a job would be due, under the calendars that there are.</summary>
 public sealed partial class ScheduleAhead
 {
-    private const int Shown = 10;
+    private const int Shown = 4;
 
     private readonly Dictionary<CalendarId, CalendarDefinition?> calendars = [];
     private IReadOnlyList<(DateTimeOffset At, string? Excluded)> due = [];

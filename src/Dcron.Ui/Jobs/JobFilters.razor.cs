@@ -12,8 +12,6 @@ public sealed partial class JobFilters
 {
     private const int MaxListed = 30;
 
-    private LabelCounts labels = LabelCounts.None;
-    private string labelText = "";
     private string nodeText = "";
 
     [Parameter, EditorRequired]
@@ -21,6 +19,9 @@ public sealed partial class JobFilters
 
     [Parameter]
     public EventCallback<JobQuery> Changed { get; set; }
+
+    [Parameter]
+    public RenderFragment? Counts { get; set; }
 
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
@@ -37,14 +38,13 @@ public sealed partial class JobFilters
     {
         get
         {
-            if (Query.State is { } state) yield return (state.Capital(), Query with { State = null });
+            if (Query.State is { } state and not (ShownJobs.Failing or "running" or "paused")) yield return (state.Capital(), Query with { State = null });
             if (Query.Outcome is { } outcome)
             {
                 var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known) ? OutcomeWords.Name(known).ToLowerInvariant() : outcome;
                 yield return ($"Last outcome: {word}", Query with { Outcome = null });
             }
 
-            if (Query.Label is { } label) yield return (label.ToString(), Query with { Label = null });
             if (Query.Node is { } node) yield return ($"Node: {node}", Query with { Node = null });
         }
     }
@@ -52,11 +52,6 @@ public sealed partial class JobFilters
     private Task Type(string? typed) => Set(Query with { Text = typed is { Length: > 0 } ? typed : null });
 
     private Task Set(JobQuery query) => Changed.InvokeAsync(query);
-
-    private void CountLabels(bool open)
-    {
-        if (open) (labels, labelText) = (LabelCounts.Of(Jobs.Current.Jobs), "");
-    }
 
     private static string Number(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
 }

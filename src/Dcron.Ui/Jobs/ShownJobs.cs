@@ -1,5 +1,6 @@
 using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
+using Dcron.Ui.Now;
 using Microsoft.AspNetCore.Components.Web.Virtualization;
 
 namespace Dcron.Ui.Jobs;
@@ -8,15 +9,19 @@ namespace Dcron.Ui.Jobs;
 /// The jobs that one browser looks at. What is said of each is always the latest; their places change less often than they could, and hardly at
 /// all while somebody reaches for one of them.
 /// </summary>
-internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
+internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, TimeProvider clock)
 {
     /// <summary>Drawn with the page itself, before any browser says how much of the list it has room for.</summary>
     public const int First = 40;
+
+    /// <summary>A state that the read model does not know, because it depends on the nodes.</summary>
+    public const string Failing = "failing";
 
     private static readonly TimeSpan PaceWhenHeld = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<string> expanded = [];
     private JobReadModel order = JobReadModel.Empty;
+    private JobQuery selection = JobQuery.All;
     private long ordered;
 
     // Null without plain crontab lines: then only the visible part of the list has to be sorted.
@@ -53,7 +58,8 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
         var latest = jobs.Current;
         // To find the places of a hundred thousand jobs takes some milliseconds, for each who looks.
         var pace = !order.Complete ? TimeSpan.Zero : Held ? PaceWhenHeld : TimeSpan.FromSeconds(latest.Count / 50_000d);
-        if (latest.Version == order.Version || clock.GetElapsedTime(ordered) < pace) return false;
+        // A job can begin to fail without a change of its own, when its node goes.
+        if (clock.GetElapsedTime(ordered) < pace + TimeSpan.FromSeconds(latest.Version == order.Version ? 2 : 0)) return false;
         Order();
         return true;
     }
@@ -62,7 +68,7 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
     public JobListRow Latest(JobListRow row) => row with { Jobs = [.. row.Jobs.Select(job => jobs.Current.Find(job.Definition.Name) ?? job)] };
 
     /// <summary>Every job that the query finds, now.</summary>
-    public IReadOnlyList<JobView> All() => Total == 0 ? [] : jobs.Current.Select(Query, 0, int.MaxValue).Items;
+    public IReadOnlyList<JobView> All() => Total == 0 ? [] : jobs.Current.Select(selection, 0, int.MaxValue).Items;
 
     /// <summary>Those after <see cref="Top"/>.</summary>
     public ValueTask<ItemsProviderResult<JobListRow>> RestAsync(ItemsProviderRequest request)
@@ -74,6 +80,10 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
 
     private void Order()
     {
+        var failing = summaries.Of(Query.Label).Failing;
+        selection = Query.State == Failing ? Query with { State = null, Where = job => failing.Contains(job.Definition.Name) }
+            : Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0 ? Query with { First = failing }
+            : Query;
         order = jobs.Current;
         ordered = clock.GetTimestamp();
         Arrange();
@@ -81,10 +91,10 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
 
     private void Arrange()
     {
-        grouped = order.Jobs.Any(job => job.Definition.IsLocal) ? [.. JobListRow.Grouped(order.Select(Query, 0, int.MaxValue).Items, expanded)] : null;
-        (Top, Total) = (Rows(0, First), order.Select(Query, 0, First).Total);
+        grouped = order.Jobs.Any(job => job.Definition.IsLocal) ? [.. JobListRow.Grouped(order.Select(selection, 0, int.MaxValue).Items, expanded)] : null;
+        (Top, Total) = (Rows(0, First), order.Select(selection, 0, First).Total);
     }
 
     private List<JobListRow> Rows(int offset, int count) =>
-        [.. grouped?.Skip(offset).Take(count) ?? order.Select(Query, offset, count).Items.Select(JobListRow.Of)];
+        [.. grouped?.Skip(offset).Take(count) ?? order.Select(selection, offset, count).Items.Select(JobListRow.Of)];
 }

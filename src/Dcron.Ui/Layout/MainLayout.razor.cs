@@ -1,5 +1,6 @@
 using Dcron.Application.Access;
 using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.JSInterop;
@@ -14,6 +15,7 @@ public sealed partial class MainLayout : IDisposable
 
     private DotNetObjectReference<MainLayout>? self;
     private ErrorBoundary? boundary;
+    private PageAddress? address;
     private string theme = "system";
     private bool dark;
     private bool helping;
@@ -33,14 +35,20 @@ public sealed partial class MainLayout : IDisposable
     [Inject]
     private IDialogService Dialogs { get; set; } = null!;
 
+    private string Path => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
+
     private string ZoneWord => Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
 
     private string OtherZone => Viewer.Zone == "UTC" ? "your browser's time zone" : "UTC";
 
     protected override void OnInitialized() => (theme, dark) = (Viewer.Theme, Viewer.Dark);
 
-    // A page that failed must not keep the next one from being shown.
-    protected override void OnParametersSet() => boundary?.Recover();
+    protected override void OnParametersSet()
+    {
+        address = new PageAddress(Navigation.Uri);
+        // A page that failed must not keep the next one from being shown.
+        boundary?.Recover();
+    }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
@@ -58,7 +66,7 @@ public sealed partial class MainLayout : IDisposable
     {
         if (chord == "/") await Script.InvokeVoidAsync("dcron.focus", "#find");
         else if (chord == "?") await HelpAsync();
-        else if (Place.Of(CallerContext.Caller).FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateTo(place.Address);
+        else if (Place.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateInScope(place.Tabs[0].Address);
     }
 
     private async Task ChooseAsync(string choice)

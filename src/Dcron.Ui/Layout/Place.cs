@@ -3,42 +3,43 @@ using MudBlazor;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>A page that the rail leads to.</summary>
-/// <param name="Key">What to press after <c>g</c>.</param>
-/// <param name="IsOfSignIn">It is there only where callers are known.</param>
-internal sealed record Place(string Name, string Address, string Icon, char Key, Right Needs = Right.See, bool IsOfSignIn = false)
+/// <summary>An entry of the sidebar. Its shortcut is <c>g</c> and its first letter.</summary>
+/// <param name="Tabs">The first is where the entry leads.</param>
+/// <param name="Others">Pages and actions that only links and search lead to.</param>
+internal sealed record Place(string Name, string Icon, PageLink[] Tabs, params PageLink[] Others)
 {
-    private static readonly IReadOnlyList<Place> All =
+    public static readonly IReadOnlyList<Place> All =
     [
-        new("Overview", "", Icons.Material.Rounded.Bolt, 'n'),
-        new("Run report", "night", Icons.Material.Rounded.NightsStay, 'i'),
-        new("Jobs", "jobs", Icons.Material.Rounded.Checklist, 'j'),
-        new("Timeline", "timeline", Icons.Material.Rounded.CalendarViewWeek, 't'),
-        .. Under(
-            "Scheduling",
-            new("Calendars", "calendars", Icons.Material.Rounded.CalendarMonth, 'd'),
-            new("Pauses", "pauses", Icons.Material.Rounded.PauseCircleOutline, 'p'),
-            new("Queue", "queue", Icons.Material.Rounded.HourglassEmpty, 'q')),
-        .. Under(
-            "Monitoring",
-            new("Alerts", "alerts", Icons.Material.Rounded.NotificationsNone, 'l'),
-            new("Run grid", "runs", Icons.Material.Rounded.GridView, 'u'),
-            new("Wallboard", "wall", Icons.Material.Rounded.Tv, 'w'),
-            new("Changes", "changes", Icons.Material.Rounded.History, 'h', Right.Operate),
-            new("Trash", "deleted", Icons.Material.Rounded.DeleteOutline, 'r')),
-        .. Under(
-            "System",
-            new("Nodes", "nodes", Icons.Material.Rounded.Dns, 'o'),
-            new("Cluster", "cluster", Icons.Material.Rounded.Hub, 'c'),
-            new("Tokens", "tokens", Icons.Material.Rounded.Key, 'k', Right.OwnTokens, IsOfSignIn: true),
-            new("Audit", "audit", Icons.Material.Rounded.HistoryEdu, 'a', Right.Administer, IsOfSignIn: true)),
+        new("Overview", Icons.Material.Rounded.Inbox, [new("Overview", "")], new PageLink("Wallboard", "wall")),
+        new(
+            "Jobs", Icons.Material.Rounded.Checklist, [new("Jobs", "jobs")],
+            new("New job", "new", Right.Edit), new("Import jobs", "import", Right.Edit), new("Spread jobs", "spread", Right.Edit),
+            new("Failing jobs", "jobs?state=failing"), new("Pause or resume jobs", "jobs?state=paused"), new("Trash", "deleted")),
+        new(
+            "Runs", Icons.Material.Rounded.History,
+            [new("Runs", "runs"), new("Run report", "night"), new("Timeline", "timeline"), new("Queue", "queue"), new("Search output", "search")]),
+        new(
+            "Alerts", Icons.Material.Rounded.NotificationsNone, [new("Alerts", "alerts"), new("Channels", "alerts/channels", Right.SeeAll)],
+            new PageLink("Silence or acknowledge an alert", "alerts", Right.Operate)),
+        new(
+            "System", Icons.Material.Rounded.Dns,
+            [
+                new("Nodes", "nodes"), new("Calendars", "calendars"), new("Changes", "changes", Right.Operate),
+                new("Tokens", "tokens", Right.OwnTokens, NeedsSignIn: true), new("Audit", "audit", Right.Administer, NeedsSignIn: true),
+            ],
+            new PageLink("Cluster and scheduler", "nodes")),
     ];
 
-    /// <summary>The heading that it stands under; null: it is one of the four that a phone has room for.</summary>
-    public string? Group { get; private init; }
+    public char Key => char.ToLowerInvariant(Name[0]);
 
-    public static IEnumerable<Place> Of(Caller? caller) =>
-        All.Where(place => caller is { Kind: not CallerKind.Anonymous } ? caller.May(place.Needs) : !place.IsOfSignIn);
+    public IEnumerable<PageLink> Pages => Tabs.Concat(Others);
 
-    private static IEnumerable<Place> Under(string group, params Place[] places) => places.Select(place => place with { Group = group });
+    /// <param name="path">Below the base address, without the query.</param>
+    public static Place? Of(string path) =>
+        All.FirstOrDefault(place => place.Pages.Any(page => page.Address == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)));
+}
+
+internal sealed record PageLink(string Name, string Address, Right Needs = Right.See, bool NeedsSignIn = false)
+{
+    public bool IsOpenTo(Caller? caller) => caller is { Kind: not CallerKind.Anonymous } ? caller.May(Needs) : !NeedsSignIn;
 }

@@ -23,9 +23,8 @@ internal sealed class SharedViews(CallerViews sights, HealthReader health, Updat
         {
             SeesAllJobs = !caller.IsLimited,
         };
-        var now = new NowWatch(sight.Jobs, cluster, sight.Client, sight.Timeline, ring, clock, logs.CreateLogger<NowWatch>());
-        return new Views(cluster, now, new SharedTimeline(sight.Timeline, clock));
+        return new Views(cluster, new JobSummaries(sight.Jobs, cluster, clock), new SharedTimeline(sight.Timeline, clock));
     });
 
-    public sealed record Views(ClusterWatch Cluster, NowWatch Now, SharedTimeline Timelines);
+    public sealed record Views(ClusterWatch Cluster, JobSummaries Summaries, SharedTimeline Timelines);
 }

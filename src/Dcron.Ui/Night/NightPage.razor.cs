@@ -28,8 +28,8 @@ public sealed partial class NightPage
     private NightQuestion? question;
     private NightReport? report;
     private (string?, string?, string?)? asked;
-    private string? problem, typedWhen, typedLabel, typedOwner;
-    private List<string> labels = [], owners = [];
+    private string? problem, typedWhen, typedOwner;
+    private List<string> owners = [];
     private DateTimeOffset readAgainAt = DateTimeOffset.MaxValue, pressedAt;
     private int reads;
     private bool choosing;
@@ -77,7 +77,7 @@ public sealed partial class NightPage
     protected override async Task OnParametersSetAsync()
     {
         if (asked == (AskedWhen, AskedLabel, AskedOwner)) return;
-        asked = (typedWhen, typedLabel, typedOwner) = (AskedWhen, AskedLabel, AskedOwner);
+        asked = (typedWhen, _, typedOwner) = (AskedWhen, AskedLabel, AskedOwner);
         (question, report, problem) = (null, null, null);
         places.Clear();
         JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
@@ -126,9 +126,8 @@ public sealed partial class NightPage
     {
         choosing = !choosing;
         var jobs = Projection.Current.Jobs;
-        labels = [.. LabelCounts.Of(jobs).Find("", MaxSuggested).Select(one => one.Label.ToString())];
         owners = [.. jobs.Select(job => job.Definition.Owner).Select(who => who.Name == "" ? who.Email : who.Name).Except([""]).Take(MaxSuggested)];
     }
 
-    private void Ask() => Navigation.NavigateTo(NightDigest.Address(typedWhen?.Trim(), typedLabel?.Trim(), typedOwner?.Trim()));
+    private void Ask() => Navigation.NavigateTo(NightDigest.Address(typedWhen?.Trim(), AskedLabel, typedOwner?.Trim()));
 }

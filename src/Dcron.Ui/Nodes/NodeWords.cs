@@ -13,12 +13,4 @@ internal static class NodeWords
     public static string? CrontabProblems(NodeView node) => node.Problems.GetValueOrDefault("crontabs");
 
     public static string State(NodeView node) => node.Status != "up" ? node.Status : node.Drain is not null ? "drained" : "up";
-
-    /// <summary>What it does, where its being up goes without saying.</summary>
-    public static string Doing(NodeView node, string? scheduler, int running) => string.Join(", ", new[]
-    {
-        State(node) is not "up" and var state ? state : null,
-        node.Status == "up" && node.Name == scheduler ? "active scheduler" : null,
-        node.Status == "up" && running > 0 ? $"{running} running" : null,
-    }.OfType<string>());
 }

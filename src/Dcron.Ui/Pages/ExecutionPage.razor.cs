@@ -61,7 +61,7 @@ public sealed partial class ExecutionPage
     [SupplyParameterFromQuery(Name = "attempt")]
     private string? Asked { get; set; }
 
-    private string Title => $"{run!.Id.Job} at {Times.Short(run.Id.Due, Clock.GetUtcNow(), Viewer)}";
+    private string Title => $"{(job is null ? run!.Id.Job.Value : JobWords.Name(job.Definition))} at {Times.Short(run!.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
     private ExecutionId Place => run!.InPlaceOf ?? run.Id;
 
@@ -133,7 +133,7 @@ public sealed partial class ExecutionPage
 
     private string AttemptAddress(AttemptId attempt) => $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
 
-    private Task KillAsync() => Dialogs.ShowAsync<KillDialog>("Kill execution", new DialogParameters<KillDialog> { { d => d.Execution, run!.Id } });
+    private Task KillAsync() => KillDialog.ShowAsync(Dialogs, run!.Id);
 
     private Task DeleteOutputAsync() => DeleteOutputDialog.ShowAsync(Dialogs, Navigation, run!.Id.Job, run.Id);
 

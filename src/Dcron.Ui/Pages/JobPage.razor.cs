@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
@@ -20,22 +19,15 @@ namespace Dcron.Ui.Pages;
 public sealed partial class JobPage
 {
     private static readonly (string Key, string Words)[] AllTabs =
-        [("", "Overview"), ("runs", "Runs"), ("why", "Why"), ("backfill", "Backfill"), ("definition", "Definition")];
+        [("", "Runs"), ("why", "Why"), ("grid", "Run grid"), ("backfill", "Backfill"), ("definition", "Definition")];
 
     // The record of what has just ended may come a moment after the word of it.
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(3);
-
-    // Parts that could not be read are tried again when the page is drawn.
-    private const int DrawnEverySeconds = 5;
 
     private JobView? job;
     private JobProblem? hindrance;
     private ImmutableArray<JobId> pausedUpstream = [];
     private bool looked;
-    private string known = "";
-    private DateTimeOffset changedAt;
-    private bool recorded;
-    private int beats;
 
     [Inject]
     private AuditReader Audit { get; set; } = null!;
@@ -74,10 +66,12 @@ public sealed partial class JobPage
     [SupplyParameterFromQuery(Name = "at")]
     private string? AskedAt { get; set; }
 
-    private DateTimeOffset? At =>
-        DateTimeOffset.TryParse(AskedAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
-
-    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key != "backfill" || job?.Backfill is not null || CanBackfill);
+    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key switch
+    {
+        "backfill" => job?.Backfill is not null || CanBackfill,
+        "grid" => AskedTab == "grid" || job is { Followers.IsEmpty: false } or { Definition.Schedule: AfterSchedule },
+        _ => true,
+    });
 
     private bool CanBackfill => job?.Definition is not ({ IsLocal: true } or { Schedule: AfterSchedule or ManualSchedule or ClusterStartSchedule });
 
@@ -87,12 +81,7 @@ public sealed partial class JobPage
 
     private string Segment => Uri.EscapeDataString(Name);
 
-    // Changes with every start and end: then there is something new to read in the history.
-    private string Latest => $"{known}/{recorded}";
-
-    private string Known => job is null ? "" : $"{job.Revision}/{(job.Last.IsEmpty ? "" : job.Last[0].Execution)}/{job.Last.Length}/{job.Open.Length}/{job.Runs}";
-
-    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(() => job is { Runs: true } || !recorded || ++beats % DrawnEverySeconds == 0 ? ShowAsync() : Task.CompletedTask));
+    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
 
     // The picture of jobs knows every job at once; the scheduler is asked for one that is newer than the picture.
     protected override async Task OnParametersSetAsync()
@@ -125,8 +114,6 @@ public sealed partial class JobPage
     {
         hindrance = job is null ? null : Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow()).Find(job);
         pausedUpstream = job is null ? [] : PausedUpstream.Of(job, Jobs.Current.Find);
-        if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
-        else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;
     }
 
     protected override Task RefreshAsync()

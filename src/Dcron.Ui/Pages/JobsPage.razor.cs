@@ -6,7 +6,9 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
+using Dcron.Ui.Now;
 using Dcron.Ui.Parts;
+using Dcron.Ui.Pausing;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web.Virtualization;
 using MudBlazor;
@@ -45,27 +47,12 @@ public sealed partial class JobsPage
     [Inject]
     private IDialogService Dialogs { get; set; } = null!;
 
-    // Asked for so that the page is told when its address changes; JobsAddress reads them.
-    [SupplyParameterFromQuery(Name = "q")]
-    private string? Text { get; set; }
+    [Inject]
+    private JobSummaries Summaries { get; set; } = null!;
 
-    [SupplyParameterFromQuery]
-    private string? Label { get; set; }
-
-    [SupplyParameterFromQuery]
-    private string? State { get; set; }
-
-    [SupplyParameterFromQuery]
-    private string? Outcome { get; set; }
-
-    [SupplyParameterFromQuery]
-    private string? Node { get; set; }
-
-    [SupplyParameterFromQuery]
-    private string? Sort { get; set; }
-
-    [SupplyParameterFromQuery]
-    private string? Order { get; set; }
+    // Makes the page render when its query changes. JobsAddress reads the query.
+    [CascadingParameter]
+    private PageAddress? Address { get; set; }
 
     private bool MayPick => CallerContext.May(Right.Operate);
 
@@ -74,13 +61,20 @@ public sealed partial class JobsPage
 
     private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
 
-    private string Counted => Jobs.Current.Complete ? $"{BulkWords.Jobs(Jobs.Current.Count)}, {Number(Jobs.Current.Running.Count)} running" : "";
+    private (string? State, int Count)[] Counts
+    {
+        get
+        {
+            var (health, _, running, _) = Summaries.Of(shown.Query.Label);
+            return [(null, health.Total), (ShownJobs.Failing, health.Failing.Length), ("running", running), ("paused", health.Paused)];
+        }
+    }
 
     private string Found => shown.Query == JobQuery.All with { Sort = shown.Query.Sort, Descending = shown.Query.Descending } ? "" : $"{Number(shown.Total)} of {Number(Jobs.Current.Count)}";
 
     protected override void OnInitialized()
     {
-        shown = new ShownJobs(Jobs, Clock);
+        shown = new ShownJobs(Jobs, Summaries, Clock);
         hindrances = Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow());
         now = ThisSecond();
     }
@@ -157,6 +151,9 @@ public sealed partial class JobsPage
         var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, jobs.Count), parameters);
         if (await dialog.Result is { Canceled: false }) picked.Clear();
     }
+
+    private Task PauseAsync(bool all) =>
+        Dialogs.ShowAsync<PauseDialog>(all ? "Pause all jobs" : "Pause by label", new DialogParameters<PauseDialog> { { d => d.OfAll, all } });
 
     // Rows are drawn again only when this is another.
     private DateTimeOffset ThisSecond() => DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());

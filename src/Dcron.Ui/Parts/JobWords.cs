@@ -1,4 +1,4 @@
-using Dcron.Core.Alerts;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
@@ -18,19 +18,25 @@ internal static class JobWords
             ("paused", null) => ("stopped", "Paused"),
             ("paused", _) => ("bad", "Paused automatically"),
             ("running", null) => ("run", "Running"),
-            ("running", { } problem) => ("bad", $"Running; failing: {problem.What}"),
+            ("running", { Finding.Code: "failed" or "lost" }) => ("bad", "Running again"),
+            ("running", { } problem) => ("bad", problem.What.Capital()),
             _ when hindrance is not null => ("warn", Hindered(hindrance)),
-            (_, { } problem) => ("bad", $"Failing: {problem.What}"),
+            (_, { } problem) => ("bad", problem.What.Capital()),
             _ when isUpstreamPaused => ("stopped", "Upstream job paused"),
+            _ when job.Recent.IsFlapping() => ("warn", "Flapping"),
             ("idle", _) => ("skip", "Idle"),
-            _ => Failed(job) ? ("warn", "Scheduled, last run did not succeed") : ("ok", "Scheduled"),
+            _ => Failed(job) ? ("warn", "Last run failed") : ("ok", "Scheduled"),
         };
 
-    /// <summary>The job's problem, if an SLA alert is part of it. The outcome of the last run does not show those.</summary>
-    public static FailingJob? SlaProblem(JobView job) =>
-        job.Alerts.Any(alert => AlertWords.KindOf(alert.Kind).IsSlaBreach()) && job.Pause is null
-            ? JobFindings.Of(job with { Alerts = job.Alerts.RemoveAll(alert => !AlertWords.KindOf(alert.Kind).IsSlaBreach()) }, null)
-            : null;
+    /// <summary>What explains the status; empty if nothing needs explaining.</summary>
+    public static string Why(JobView job, JobProblem? hindrance) =>
+        job.Pause is { } pause && job.Fault is null ? Paused(pause)
+        : JobFindings.Of(job, hindrance)?.Finding.Cause ?? hindrance?.Cause ?? (job.Recent.IsFlapping() ? Flapping(job) : "");
+
+    public static string Flapping(JobView job) => $"failed {job.Recent.Failures()} of its last {job.Recent.Count} runs";
+
+    /// <summary>Without the hash of a watched line.</summary>
+    public static string Name(JobDefinition job) => job.Crontab is null ? job.Name.Value : WatchedNames.ShortOf(job.Name.Value);
 
     public static string Hindered(JobProblem hindrance) => hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
 
@@ -39,9 +45,6 @@ internal static class JobWords
 
     // What was skipped or ended on purpose needs no look.
     public static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
-
-    public static string Why(JobView job) =>
-        StoredReason.Display(job.Fault) ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? StoredReason.Display(last.Reason) : "");
 
     public static string Paused(Pause pause) =>
         (pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused") + (pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "");

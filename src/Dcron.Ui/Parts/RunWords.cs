@@ -12,7 +12,7 @@ internal static class RunWords
     public static string Trigger(Trigger trigger) => trigger switch
     {
         Core.Primitives.Trigger.Schedule => "schedule",
-        Core.Primitives.Trigger.CatchUp => "schedule (catch-up)",
+        Core.Primitives.Trigger.CatchUp => "catch-up",
         Core.Primitives.Trigger.Manual => "manual",
         Core.Primitives.Trigger.After => "upstream job",
         Core.Primitives.Trigger.Backfill => "backfill",
@@ -34,6 +34,21 @@ internal static class RunWords
         if (started.Count == 0) return null;
         var end = started.Exists(a => a.Result is null) ? now : started.Max(a => a.Result?.FinishedAt);
         return end - started.Min(a => a.StartedAt);
+    }
+
+    /// <summary>Joins consecutive skips of a job for the same reason: the latest of them, how many they are, and when the first was due.</summary>
+    public static List<(ExecutionView Run, int Count, DateTimeOffset First)> CollapseSkips(IEnumerable<ExecutionView> latestFirst)
+    {
+        var rows = new List<(ExecutionView Run, int Count, DateTimeOffset First)>();
+        foreach (var run in latestFirst)
+        {
+            var repeats = rows is [.., ({ Outcome: Outcome.Skipped } later, _, _)] && run.Outcome == Outcome.Skipped
+                && later.Id.Job == run.Id.Job && later.Reason == run.Reason;
+            if (repeats) rows[^1] = (rows[^1].Run, rows[^1].Count + 1, run.Id.Due);
+            else rows.Add((run, 1, run.Id.Due));
+        }
+
+        return rows;
     }
 
     /// <summary>What an open execution does, which is what the attempt does that is furthest.</summary>

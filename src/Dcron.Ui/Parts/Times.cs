@@ -42,26 +42,24 @@ internal static partial class Times
     /// <summary>The instant at which the clocks of a zone show this.</summary>
     public static DateTimeOffset Of(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
-    /// <summary><c>in 4 m</c>, <c>2 h ago</c>.</summary>
+    /// <summary>In one rounded unit: <c>in 4 min</c>, <c>2 h ago</c>.</summary>
     public static string Away(DateTimeOffset at, DateTimeOffset now)
     {
-        // Parts of a second would only flicker.
-        var away = TimeSpan.FromSeconds((long)(at - now).TotalSeconds);
-        if (away == TimeSpan.Zero) return "now";
-        return away > TimeSpan.Zero ? $"in {Length(away)}" : $"{Length(-away)} ago";
-    }
-
-    /// <summary><c>0:07</c>, <c>12:40</c>, <c>1:02:00</c>.</summary>
-    public static string Countdown(TimeSpan left)
-    {
-        if (left < TimeSpan.Zero) left = TimeSpan.Zero;
-        return left.ToString(left.TotalHours < 1 ? @"m\:ss" : @"h\:mm\:ss", CultureInfo.InvariantCulture);
+        var seconds = (long)(at - now).Duration().TotalSeconds;
+        if (seconds == 0) return "now";
+        var (unit, name) = seconds switch { < 100 => (1, "s"), < 100 * 60 => (60, "min"), < 48 * 3600 => (3600, "h"), _ => (86400, "d") };
+        var away = FormattableString.Invariant($"{(seconds + (unit / 2)) / unit} {name}");
+        return at > now ? $"in {away}" : $"{away} ago";
     }
 
     /// <summary>An instant as addresses have it: in UTC, so that a link means the same to everybody.</summary>
     public static string Link(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>One or two units, such as <c>3.2 s</c>, <c>4 m 10 s</c>, <c>2 d 3 h</c>.</summary>
+    /// <summary>An instant from an address; null if it is none.</summary>
+    public static DateTimeOffset? Read(string? text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
+
+    /// <summary>One or two units, such as <c>3.2 s</c>, <c>4 min 10 s</c>, <c>2 d 3 h</c>.</summary>
     public static string Length(TimeSpan length)
     {
         var c = CultureInfo.InvariantCulture;
@@ -71,8 +69,8 @@ internal static partial class Times
             { TotalSeconds: < 1 } => string.Create(c, $"{length.TotalMilliseconds:0} ms"),
             { TotalSeconds: < 10 } => string.Create(c, $"{length.TotalSeconds:0.#} s"),
             { TotalMinutes: < 1 } => string.Create(c, $"{(int)length.TotalSeconds} s"),
-            { TotalHours: < 1 } => Two((int)length.TotalMinutes, "m", length.Seconds, "s"),
-            { TotalDays: < 1 } => Two((int)length.TotalHours, "h", length.Minutes, "m"),
+            { TotalHours: < 1 } => Two((int)length.TotalMinutes, "min", length.Seconds, "s"),
+            { TotalDays: < 1 } => Two((int)length.TotalHours, "h", length.Minutes, "min"),
             _ => Two((int)length.TotalDays, "d", length.Hours, "h"),
         };
 

@@ -5,8 +5,8 @@ namespace Dcron.Ui.Parts;
 /// <summary>Colours and letters of the UI for MudBlazor's components; <c>ui.css</c> takes them over for its own.</summary>
 internal static class UiTheme
 {
-    // Fonts of the reader's own machine: nothing is fetched from elsewhere.
-    private static readonly string[] Letters = ["Inter", "Segoe UI Variable Text", "Segoe UI", "system-ui", "-apple-system", "Roboto", "Noto Sans", "sans-serif"];
+    // The node serves Inter's Latin letters. Other scripts come from the reader's machine.
+    private static readonly string[] Letters = ["Inter", "system-ui", "sans-serif"];
 
     public static readonly MudTheme Theme = new()
     {

@@ -39,6 +39,11 @@ internal sealed class OutputText
         _ => $"{Written:N0} {(Written == 1 ? "line" : "lines")}",
     });
 
+    /// <summary>Null: every line is here, so a filter has seen them all.</summary>
+    public string? Incomplete => text.Dropped == 0 && cutBytes == 0 ? null
+        : FormattableString.Invariant($"Only {Written - text.Dropped:N0} lines were searched; the others were discarded. ")
+            + "To keep all output, set copyOutput in the job.";
+
     private void AddGap(long bytes)
     {
         text.Add($"{(isMidLine ? "\n" : "")}\e[2m… {Size(bytes)} truncated …\e[0m\n");

@@ -37,7 +37,11 @@ public sealed partial class OutputView
     [Parameter, EditorRequired]
     public AttemptId Attempt { get; set; }
 
-    private string Count => string.IsNullOrEmpty(wanted) ? text.Count : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found";
+    /// <summary>Only the last lines, without controls.</summary>
+    [Parameter]
+    public bool IsExcerpt { get; set; }
+
+    private string Count => string.IsNullOrEmpty(wanted) ? text.Count : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {text.Count}";
 
     protected override void OnParametersSet() => Select();
 
@@ -62,7 +66,7 @@ public sealed partial class OutputView
 
     private void Widen() => (room, follow) = (room * 5, false);
 
-    private void Select() => shown = text.Select(wanted);
+    private void Select() => shown = IsExcerpt ? [.. text.Select(null).TakeLast(5)] : text.Select(wanted);
 
     // Drawn a few times a second, however fast it comes.
     private async Task ReadAsync()

@@ -8,6 +8,7 @@
       reconnectionHandler: {
         onConnectionDown: async () => {
           away = true;
+          note.querySelector('time').textContent = new Date().toLocaleTimeString('en-GB', { timeZone: document.documentElement.dataset.zone });
           note.classList.add('shown');
           for (let tries = 0; away; tries++) {
             await new Promise(next => setTimeout(next, Math.min(250 * 2 ** tries, 2000)));

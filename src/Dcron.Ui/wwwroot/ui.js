@@ -111,8 +111,17 @@
 
   document.addEventListener('click', e => { if (e.target.closest('a.skip:not(.badge)')) setTimeout(() => document.getElementById('main').focus()); });
 
-  // A link does not load the page anew, so the menu of a phone would stay open.
-  document.addEventListener('click', e => e.target.closest('#places a')?.closest(':popover-open')?.hidePopover());
+  // The label in the address applies to every page, so links carry it along. A link with a label of its own replaces it, and an empty one ends it.
+  document.addEventListener('click', e => {
+    const link = e.target.closest('a[href]:not([download], [target])');
+    if (link?.origin !== location.origin) return;
+    const [written, url] = [link.getAttribute('href'), new URL(link.href)];
+    const label = url.searchParams.get('label') ?? new URLSearchParams(location.search).get('label');
+    if (label === null || url.searchParams.get('label')) return;
+    if (label) url.searchParams.set('label', label); else url.searchParams.delete('label');
+    link.href = url;
+    setTimeout(() => link.setAttribute('href', written));
+  }, true);
 
   // A dialog, or its [autofocus] element, gets the focus as it appears, and the opener gets it back. The node could move it only round trips
   // later, and would take it from a field or button that the user has chosen by then.

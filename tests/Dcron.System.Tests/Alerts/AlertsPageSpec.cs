@@ -39,6 +39,7 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await FollowAsync(page, failed);
 
         await page.GoAsync("jobs/wages-pay/edit");
+        await page.OpenSectionsAsync();
         await page.Page.GetByLabel("Min duration").FillAsync("10m");
         await page.Named(AriaRole.Button, "Save").ClickAsync();
         await page.UntilAtAsync("jobs/wages-pay");

@@ -93,7 +93,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         (string Address, string Name, string Says)[] views =
         [
             ("wall", "wall", "KeyError: 'CHF'"), ("", "overview", "expected at most 5s"), ("night?when=1h", "report", "reindex is taking too long"),
-            ("jobs?q=reindex", "jobs", "Exceeded max duration"), ("alerts", "alerts", "No space left"), ("jobs/reindex", "job", "Running; failing"),
+            ("jobs?q=reindex", "jobs", "Exceeded max duration"), ("alerts", "alerts", "No space left"), ("jobs/reindex", "job", "expected at most 5s"),
         ];
         foreach (var (address, name, says) in views)
         {

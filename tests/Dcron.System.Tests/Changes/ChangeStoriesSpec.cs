@@ -22,7 +22,8 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await PutAsync("tally-feed", "ledger", "@manually");
         await using var page = await ui.OpenAsync("jobs?label=story%3Dledger");
         await Assertions.Expect(page.Page.Locator("tr.job")).ToHaveCountAsync(6);
-        await Assertions.Expect(page.Named(AriaRole.Link, "story=ledger")).ToBeInViewportAsync(new() { Ratio = 1 });
+        await Assertions.Expect(page.Page.Locator("td.labels").First)
+            .ToHaveAttributeAsync("title", "department=accounting, environment=production, story=ledger");
 
         await PressAsync(page, "Select all matches");
         await page.UntilSaysAsync("6 selected");

@@ -56,7 +56,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     {
         await BreakAsync("hint", times: 1);
         var report = await CliRun.OfAsync(["night", "1h", "--label", "team=hint"], "", $"{Node.Http.BaseAddress}");
-        var suggested = report.Out.Split('\n').Single(line => line.StartsWith("To rerun: dcron night ", StringComparison.Ordinal));
+        var suggested = report.Out.Split('\n').Single(line => line.StartsWith("To rerun: dcron report ", StringComparison.Ordinal));
         await File.WriteAllTextAsync(Fixed, "");
 
         var options = suggested.Split(' ').SkipWhile(word => word != "--run-from");
@@ -152,12 +152,10 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await lines.Last.Locator("a").ClickAsync();
         await Expect(page.Page.Locator(".cause").Last).ToBeInViewportAsync();
 
-        await page.MoveAsync("", "Failed or skipped since yesterday");
-        await page.Page.Locator(".failures-rest button").ClickAsync();
-        await Expect(page.Page.Locator(".failures tr", new PageLocatorOptions { HasText = "busy-" })).ToHaveCountAsync(9);
+        await page.MoveAsync("?label=team%3Dbusy", "9 jobs are failing");
+        await Expect(page.Page.Locator(".inbox > li")).ToHaveCountAsync(8);
+        await Expect(page.Page.Locator(".inbox > li").First).ToContainTextAsync("Blocks 1 job");
         await Expect(page.Page.Locator(".channel-hint")).ToHaveCountAsync(0);
-        await page.Named(AriaRole.Link, "Group by cause").ClickAsync();
-        await page.UntilAtAsync("night?when=24h");
     }
 
     [Fact]
@@ -181,13 +179,12 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_grid_filters_pages_back_and_explains_a_skip_that_has_no_execution()
+    public async Task The_grid_pages_back_and_explains_a_skip_that_has_no_execution()
     {
         created.Add("homeless");
         var target = new { tags = new { gpu = "none" }, wait = "0s" };
         await Node.PutJobAsync("homeless", new { schedule = "@every 1s", target, labels = new { team = "homeless" }, work = new { kind = "noop" } });
-        await using var page = await ui.OpenAsync("runs");
-        await page.EnterAsync("Label", "team=homeless");
+        await using var page = await ui.OpenAsync("jobs/homeless?tab=grid");
         await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["homeless"]);
         await page.Named(AriaRole.Link, "Older runs").WaitForAsync();
         await page.AssertEveryLookAsync("run-grid-full");
@@ -197,7 +194,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await page.Page.Locator(".run-grid a[aria-label$='did not run']").Last.ClickAsync();
         await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("homeless did not run");
         await Expect(page.Page.GetByText("Execution not found")).ToHaveCountAsync(0);
-        await page.MoveAsync("runs?before=soon", "'soon' is not a valid time");
+        await page.MoveAsync("runs?job=homeless&before=soon", "'soon' is not a valid time");
     }
 
     // The tests of a collection share its cluster, and others look for their own jobs on the first screen of a list.

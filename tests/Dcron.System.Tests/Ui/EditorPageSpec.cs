@@ -12,6 +12,8 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
+        await Assertions.Expect(page.Page.Locator(".editor")).ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
+        await page.OpenSectionsAsync();
         await page.Named(AriaRole.Button, "Create job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeVisibleAsync();
         await Field(page, "Name").FillAsync("by-form");
@@ -42,6 +44,7 @@ public sealed class EditorPageSpec(UiCluster ui)
             ("Runbook URL", "https://wiki.example.org/mirror"),
         ];
         await using var page = await ui.OpenAsync("new");
+        await page.OpenSectionsAsync();
         foreach (var (label, text) in fields) await Field(page, label).FillAsync(text);
 
         await Field(page, "Labels").FillAsync("team ops");
@@ -63,6 +66,7 @@ public sealed class EditorPageSpec(UiCluster ui)
         Assert.Equal("""{"afterFailures":2,"keepFiringFor":"10m"}""", job.GetProperty("alerts").GetRawText());
         Assert.Equal("[23,24]", job.GetProperty("work").GetProperty("successExitCodes").GetRawText());
         await page.GoAsync("jobs/on-call/edit");
+        await Assertions.Expect(page.Page.Locator("details[open] summary b")).ToHaveTextAsync(["About", "Failure handling", "Alerts"]);
         foreach (var (label, text) in fields) await Assertions.Expect(Field(page, label)).ToHaveValueAsync(text);
     }
 
@@ -73,6 +77,7 @@ public sealed class EditorPageSpec(UiCluster ui)
 
         await Yaml(page).FillAsync("name: by-yaml\nschedule: '@every 90s'\npriority: 7\nwork: {kind: http, url: 'http://127.0.0.1:1/'}\n");
         await Assertions.Expect(Field(page, "URL")).ToHaveValueAsync("http://127.0.0.1:1/");
+        await page.OpenSectionsAsync();
         await Field(page, "Description").FillAsync("Written as YAML");
         await page.Named(AriaRole.Button, "Create job").ClickAsync();
         await page.UntilAtAsync("jobs/by-yaml");
@@ -151,6 +156,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await PutAsync("0 3 * * *");
         await using var page = await ui.OpenAsync("jobs/by-two/edit");
+        await page.OpenSectionsAsync();
         await Field(page, "Description").FillAsync("Mine");
 
         await PutAsync("0 5 * * *");

@@ -10,21 +10,21 @@ public sealed class EveryPageSpec(UiCluster ui)
     /// <summary>Address, and the name of its picture.</summary>
     public static TheoryData<string, string> Pages => new()
     {
-        { "", "now" },
+        { "", "overview" },
         { "timeline", "timeline" },
         { "jobs", "jobs" },
-        { "new?from=invoices", "editor" },
-        { "import", "import" },
-        { "jobs/refresh-prices", "job" },
+        { "new", "editor" },
+        { "runs", "runs" },
+        { "jobs/orders-extract", "job" },
         { "jobs/import-orders?tab=why", "why" },
         { "nodes", "nodes" },
-        { "cluster", "cluster" },
     };
 
     [Theory, MemberData(nameof(Pages))]
     public async Task Is_drawn_and_accessible(string address, string name)
     {
         await using var page = await ui.OpenAsync(address, dark: true);
+        await page.UntilSaysAsync(address is "" or "jobs" or "jobs/orders-extract" ? "remaining connection slots" : "Dcron");
         await page.AssertFocusIsSeenAsync();
         await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
         await page.AssertEveryLookAsync(name);
@@ -37,7 +37,7 @@ public sealed class EveryPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("nodes");
         await page.Page.SetViewportSizeAsync(720, 450);
         var seen = Pages.Select(row => "/" + row.Data.Item1.Split('?')[0]);
-        foreach (var route in PageRights.Rows.Keys.Where(route => !route.Contains('{')).Except(seen))
+        foreach (var route in PageRights.Rows.Keys.Where(route => !route.Contains('{')).Except([.. seen, "/cluster", "/pauses"]))
         {
             await page.Page.EvaluateAsync("route => { document.querySelector('h1').dataset.left = ''; Blazor.navigateTo(route); }", route);
             await Assertions.Expect(page.Page.Locator("h1:not([data-left])")).ToBeVisibleAsync();
@@ -59,5 +59,22 @@ public sealed class EveryPageSpec(UiCluster ui)
 
     [Fact]
     public void The_navigation_leads_to_pages_that_exist_and_knows_their_rights() =>
-        Assert.All(Place.Of(null), place => Assert.Equal(place.Needs, PageRights.Rows["/" + place.Address]));
+        Assert.All(Place.All.SelectMany(place => place.Pages), link => Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]]));
+
+    [Fact]
+    public async Task Addresses_of_merged_pages_redirect_and_search_opens_pages()
+    {
+        await using var page = await ui.OpenAsync("cluster");
+        await page.UntilAtAsync("nodes");
+        await page.UntilSaysAsync("Term history");
+        await Assertions.Expect(page.Page.Locator(".rail a > span")).ToHaveTextAsync(["Overview", "Jobs", "Runs", "Alerts", "System"]);
+        await page.MoveAsync("pauses", "The disk is being replaced");
+        await page.UntilAtAsync("jobs?state=paused");
+        await page.GoAsync("runs?job=sales-facts");
+        await page.UntilAtAsync("jobs/sales-facts?tab=grid");
+
+        await page.Page.Locator("#find").FillAsync("channels");
+        await page.Named(AriaRole.Option, "Channels").ClickAsync();
+        await page.UntilAtAsync("alerts/channels");
+    }
 }

@@ -41,6 +41,27 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
+    public async Task Leads_with_a_hung_run_and_collapses_the_skips_behind_it()
+    {
+        var work = new { kind = "shell", command = "echo waiting for a lock; sleep 600" };
+        await ui.Cluster.Nodes[0].PutJobAsync("hung", new { schedule = "@every 1s", overlap = "skip", work });
+        await using var page = await ui.OpenAsync("jobs/hung");
+
+        await Assertions.Expect(page.Named(AriaRole.Region, "Latest run")).ToContainTextAsync("waiting for a lock");
+        await Assertions.Expect(page.Page.Locator(".run-table tbody tr")).ToContainTextAsync(["Running", "times since"]);
+        await Assertions.Expect(page.Page.Locator(".run-table tbody tr")).ToHaveCountAsync(2);
+        await page.ShootAsync("job-hung");
+        (await ui.Cluster.Nodes[0].Http.PostAsJsonAsync("/api/jobs/hung/pause", new { })).EnsureSuccessStatusCode().Dispose();
+        await page.Named(AriaRole.Button, "Kill hung").ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
+        await Assertions.Expect(page.Named(AriaRole.Region, "Latest run")).ToContainTextAsync("Cancelled");
+
+        await page.MoveAsync("jobs/sync-crm", "This job is flapping");
+        await page.MoveAsync("jobs/orders-extract", "Workflow");
+        await Assertions.Expect(page.Page.Locator(".chain-step")).ToHaveCountAsync(5);
+    }
+
+    [Fact]
     public async Task Says_who_asked_for_a_run()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("by-whom", new { schedule = "@manually", work = new { kind = "noop" } });

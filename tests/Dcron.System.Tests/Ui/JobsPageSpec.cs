@@ -33,9 +33,10 @@ public sealed class JobsPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs");
 
         await page.Page.GetByLabel("Search by name, description, label or command").FillAsync("kept-t");
-        await page.Named(AriaRole.Button, "Label").ClickAsync();
-        await page.Page.Locator(".mud-popover-open").GetByText("team=night").ClickAsync();
-        await page.Named(AriaRole.Button, "Job").ClickAsync();
+        await page.UntilAtAsync("jobs?q=kept-t");
+        await Assertions.Expect(page.Page.Locator("tr.job")).ToHaveCountAsync(2);
+        await page.ChooseLabelAsync("team=night");
+        await page.Page.Locator("th .sort").First.ClickAsync();
         var rows = page.Page.Locator("tr.job .name a:first-child");
         await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
 
@@ -43,7 +44,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         await page.UntilLiveAsync();
 
         await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
-        await page.Named(AriaRole.Button, "Remove filter team=night").ClickAsync();
+        await page.ChooseLabelAsync("");
         await Assertions.Expect(page.Page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex(@"jobs\?q=kept-t&order=desc$", System.Text.RegularExpressions.RegexOptions.None, TimeSpan.FromSeconds(1)));
     }
 
@@ -52,13 +53,13 @@ public sealed class JobsPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("jobs");
         await page.Page.SetViewportSizeAsync(1440, 300);
-        var payroll = page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "payroll", Exact = true });
-        await payroll.HoverAsync();
+        var link = page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "dunning", Exact = true });
+        await link.HoverAsync();
         var place = await page.Page.EvaluateAsync<int>("scrollY");
         Assert.True(place > 0, "The job is to be seen without going down.");
 
-        await payroll.ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Heading, "payroll")).ToBeFocusedAsync();
+        await link.ClickAsync();
+        await Assertions.Expect(page.Named(AriaRole.Heading, "dunning")).ToBeFocusedAsync();
         await page.Page.GoBackAsync();
 
         await page.Page.WaitForFunctionAsync("place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2", place);
@@ -70,11 +71,24 @@ public sealed class JobsPageSpec(UiCluster ui)
     public async Task Shows_the_whole_reason_why_a_job_cannot_run(int width)
     {
         await using var page = await ui.OpenAsync("jobs?q=recommendations", width);
-        var reason = page.Page.Locator("tr.job .next .reason");
+        var reason = page.Page.Locator("tr.job .reason");
 
         await Assertions.Expect(reason).ToContainTextAsync("none of");
         Assert.True(await reason.EvaluateAsync<bool>("e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1"), "The reason is cut off.");
-        Assert.Equal(57, (await page.Page.Locator("tr.job").BoundingBoxAsync())!.Height, tolerance: 0.5);
+        Assert.Equal(32, (await page.Page.Locator("tr.job").BoundingBoxAsync())!.Height, tolerance: 0.5);
+    }
+
+    [Fact]
+    public async Task Lists_failing_jobs_first_and_twenty_on_a_screen_and_its_counts_filter()
+    {
+        await using var page = await ui.OpenAsync("jobs?label=team%3Dshop");
+        var names = page.Page.Locator("tr.job .name a");
+        await Assertions.Expect(names.First).ToHaveTextAsync("import-orders");
+        await page.Named(AriaRole.Link, "Failing 1").ClickAsync();
+        await Assertions.Expect(names).ToHaveTextAsync(["import-orders"]);
+
+        await page.MoveAsync("jobs", "ad-spend");
+        await Assertions.Expect(names.Nth(19)).ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
     }
 
     private async Task PutAsync(params string[] names)

@@ -22,7 +22,7 @@ public sealed class NodesPageSpec(UiCluster ui)
     public async Task Takes_a_node_out_of_work_and_back()
     {
         await using var page = await ui.OpenAsync("nodes");
-        var row = page.Page.Locator("tr", new PageLocatorOptions { HasText = "n3" });
+        var row = page.Page.Locator("tr", new PageLocatorOptions { HasText = "node=n3" });
 
         await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Drain" }).ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("new disk");

@@ -8,30 +8,52 @@ namespace Dcron.SystemTests.Ui;
 public sealed class NowAndTimelineSpec(UiCluster ui)
 {
     [Fact]
-    public async Task Shows_a_run_and_a_failure_while_one_looks()
+    public async Task Each_task_of_an_incident_takes_two_clicks_from_the_overview()
     {
-        var node = ui.Cluster.Nodes[0];
-        await node.PutJobAsync("now-slow", new { schedule = "@manually", work = new { kind = "shell", command = "sleep 600" } });
-        await node.PutJobAsync("now-broken", new { schedule = "@manually", work = new { kind = "shell", command = "exit 7" } });
-        await node.PutJobAsync("now-behind", new { after = new { jobs = new[] { "now-broken" } }, work = new { kind = "noop" } });
-        await using var page = await ui.OpenAsync("");
+        var (node, labels, repaired) = (ui.Cluster.Nodes[0], new { team = "now" }, Path.Combine(ui.Cluster.Directory, "now-repaired"));
+        var command = $"test -e {repaired} || {{ echo 'ERROR: the disk is full'; exit 7; }}";
+        await node.PutJobAsync("now-slow", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
+        await node.PutJobAsync("now-broken", new { schedule = "@manually", labels, work = new { kind = "shell", command } });
+        await node.PutJobAsync("now-behind", new { after = new { jobs = new[] { "now-broken" } }, labels, work = new { kind = "noop" } });
+        await using var page = await ui.OpenAsync("jobs?q=now-behind");
+        await page.UntilSaysAsync("team=now");
+        await page.MoveAsync("", "Next runs");
+        await page.ChooseLabelAsync("team=now");
+        await page.UntilSaysAsync("No jobs are failing");
+        foreach (var job in new[] { "now-slow", "now-broken" }) (await node.Http.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode().Dispose();
 
-        foreach (var job in new[] { "now-slow", "now-broken" })
+        var problem = page.Page.Locator(".inbox > li");
+        await Assertions.Expect(problem).ToContainTextAsync(["Blocks 1 job: now-behind"]);
+        await Assertions.Expect(problem).ToContainTextAsync("the disk is full");
+        await problem.Locator("h3 a").PressAsync("Enter");
+        await page.UntilAtAsync("executions/now-broken.*?label=team%3Dnow");
+        await page.Named(AriaRole.Link, "Dcron overview").ClickAsync();
+
+        await PressTwiceAsync("Kill now-slow", "Kill");
+        await page.UntilSaysAsync("No jobs are running");
+        await PressTwiceAsync("Silence: now-broken", "Create silence");
+        await Assertions.Expect(problem).ToContainTextAsync("Silenced until");
+        await page.Named(AriaRole.Button, "Acknowledge: now-broken").PressAsync("Enter");
+        await Assertions.Expect(problem).ToContainTextAsync("Acknowledged");
+        await File.WriteAllTextAsync(repaired, "");
+        await PressTwiceAsync("Rerun now-broken", "Rerun");
+        await page.UntilSaysAsync("No jobs are failing");
+        await page.UntilSaysAsync("Recovered since yesterday: now-broken");
+        await Assertions.Expect(problem).ToHaveCountAsync(0);
+
+        await page.Named(AriaRole.Link, "Runs").ClickAsync();
+        await Assertions.Expect(page.Page.Locator(".run-table b")).ToHaveCountAsync(4);
+        await Assertions.Expect(page.Page.Locator(".run-table tr", new PageLocatorOptions { HasText = "now-behind" }).First).ToContainTextAsync("Succeeded");
+        foreach (var silence in (await node.GetAsync("/api/silences")).GetProperty("items").EnumerateArray())
+            (await node.Http.DeleteAsync($"/api/silences/{silence.GetProperty("id")}")).Dispose();
+
+        async Task PressTwiceAsync(string first, string second)
         {
-            using var run = await node.Http.PostAsync($"/api/jobs/{job}/run", null);
-            run.EnsureSuccessStatusCode();
+            await page.Named(AriaRole.Button, first).PressAsync("Enter");
+            var dialog = page.Page.GetByRole(AriaRole.Dialog);
+            await dialog.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true }).PressAsync("Enter");
+            await Assertions.Expect(dialog).ToHaveCountAsync(0);
         }
-
-        var running = page.Named(AriaRole.Region, "Running");
-        await Assertions.Expect(running.GetByText("now-slow")).ToBeVisibleAsync();
-        var badly = page.Named(AriaRole.Region, "Failed or skipped since yesterday");
-        await Assertions.Expect(badly.GetByText("exit code 7")).ToBeVisibleAsync();
-        await Assertions.Expect(badly.GetByText("'now-broken' failed, so 'now-behind' did not run")).ToBeVisibleAsync();
-        await Assertions.Expect(page.Page.Locator(".grid h2:not(.findings h2)").First).ToHaveTextAsync("Failed or skipped since yesterday");
-        await page.ShootAsync("now-busy");
-
-        using var stop = await node.Http.DeleteAsync("/api/jobs/now-slow");
-        stop.EnsureSuccessStatusCode();
     }
 
     [Fact]

@@ -23,7 +23,9 @@ public sealed class TakeoverSpec(UiCluster ui)
         {
             await Assertions.Expect(oldBadge).ToBeHiddenAsync();
             await Assertions.Expect(badge).ToBeVisibleAsync();
-            await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeVisibleAsync();
+            await Assertions.Expect(onOld.Page.GetByText("Last updated at")).ToBeVisibleAsync();
+            await Assertions.Expect(onOld.Page.Locator("header .badge")).ToBeHiddenAsync();
+            await onOld.ShootAsync("disconnected");
         }
         finally
         {

@@ -3,7 +3,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Three nodes with a night's worth of jobs on them, and Debian's Chromium.</summary>
+/// <summary>Three nodes with the <see cref="Estate"/> on them, and Debian's Chromium.</summary>
 public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 {
     private ThreeNodes? cluster;
@@ -23,8 +23,9 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     {
         string[] settings =
             [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }""", $"dcron.crontabs.system = [\"{Crontabs}\"]"];
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), string.Join('\n', settings), processes: 0);
-        await DemoJobs.PutAsync(cluster.Nodes[0]);
+        var database = await postgres.CreateDatabaseAsync();
+        cluster = await ThreeNodes.StartAsync(database, string.Join('\n', settings), processes: 0);
+        await Estate.RestoreAsync(cluster.Nodes[0], database, Directory.CreateDirectory(Path.Combine(cluster.Directory, "jobs")).FullName);
         browser = await UiBrowser.StartAsync();
     }
 

@@ -114,6 +114,18 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>The first element whose role and name these are.</summary>
     public ILocator Named(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
 
+    /// <summary>Chooses a label in the header; empty for all jobs.</summary>
+    public async Task ChooseLabelAsync(string label)
+    {
+        await Page.Locator(".scope").BlurAsync();
+        await Page.Locator(".scope").FocusAsync();
+        await Page.Locator(".scope").SelectOptionAsync(label);
+        await Assertions.Expect(Page.Locator(".scope.chosen")).ToHaveCountAsync(label.Length > 0 ? 1 : 0);
+    }
+
+    /// <summary>Opens every collapsed section of the job form.</summary>
+    public Task OpenSectionsAsync() => Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(section => section.open = true)");
+
     /// <summary>Writes into the last field of this name, and presses Enter there.</summary>
     public async Task EnterAsync(string label, string text)
     {
@@ -168,7 +180,7 @@ public sealed class UiPage : IAsyncDisposable
         await AssertFocusIsSeenAsync();
     }
 
-    /// <summary>Asserts that axe finds nothing serious: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>
+    /// <summary>Asserts that axe finds nothing: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>
     public async Task AssertAccessibleAsync()
     {
         // Once for each document, and only what is wrong is described: the rest would cost more than looking does.
@@ -177,9 +189,7 @@ public sealed class UiPage : IAsyncDisposable
             async () => {
               const notes = document.querySelectorAll('#away, #blazor-error-ui');
               for (const note of notes) note.style.display = 'block';
-              const mild = axe._audit.rules.filter(rule => rule.impact === 'minor' || rule.impact === 'moderate');
-              const rules = Object.fromEntries(mild.map(rule => [rule.id, { enabled: false }]));
-              const found = await axe.run({ rules, resultTypes: ['violations'], selectors: false });
+              const found = await axe.run({ resultTypes: ['violations'], selectors: false });
               for (const note of notes) note.style.display = '';
               return found.violations
                 .map(v => [`${v.id} (${v.impact}): ${v.help}`, ...v.nodes.slice(0, 5).map(node => node.html)].join('\n  '));

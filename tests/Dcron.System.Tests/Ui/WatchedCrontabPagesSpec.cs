@@ -25,6 +25,7 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
         await page.Named(AriaRole.Button, "Run now").ClickAsync();
         await ConfirmAsync(page, "Run");
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Log)).ToContainTextAsync("swept");
+        await page.MoveAsync("jobs?q=sweep-sessions", "1 failed");
         await page.MoveAsync($"{job}/edit", "cannot be edited");
         await page.MoveAsync(job, "Run now");
         await page.Named(AriaRole.Button, "Pause").ClickAsync();
@@ -33,13 +34,12 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
         await page.UntilSaysAsync("Scheduled runs are paused");
 
         await page.MoveAsync("jobs?q=sweep-sessions", "1 paused");
-        await Assertions.Expect(group).ToContainTextAsync("1 failed");
         await group.GetByRole(AriaRole.Button).ClickAsync();
         await Assertions.Expect(page.Page.Locator("tr.member")).ToHaveCountAsync(3);
         await page.AssertEveryLookAsync("watched-jobs");
 
         await page.MoveAsync("nodes", $"On n1, n2, n3: {file}:4");
-        await page.MoveAsync("", "Last hour and next hour");
+        await page.MoveAsync("", "Next runs");
         await page.UntilSaysAsync($"{file}:4");
     }
 

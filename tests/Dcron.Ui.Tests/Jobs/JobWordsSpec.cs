@@ -28,6 +28,15 @@ public sealed class JobWordsSpec
         Assert.Equal(kind, JobWords.Status(job).Kind);
     }
 
+    [Theory]
+    [InlineData("sfsfsf", true)]
+    [InlineData("s-fs-ffssfs", true)]
+    [InlineData("fsfsf", false)]
+    [InlineData("sffffff", false)]
+    [InlineData("s-s-s-s-", false)]
+    public void A_job_flaps_when_it_has_recovered_three_times(string latestFirst, bool flaps) => Assert.Equal(
+        flaps, RecentOutcomes.Of(latestFirst.Select(c => c switch { 's' => Outcome.Succeeded, 'f' => Outcome.Failed, _ => Outcome.Skipped })).IsFlapping());
+
     [Fact]
     public void Calls_no_job_healthy_that_cannot_run()
     {
@@ -37,6 +46,6 @@ public sealed class JobWordsSpec
         Assert.Equal(("warn", "Cannot run"), JobWords.Status(job, new JobProblem(MissReason.NoNode, "none of 3 executors has gpu=a100")));
         Assert.Equal(("ok", "Scheduled"), JobWords.Status(job));
         Assert.Equal(("stopped", "Upstream job paused"), JobWords.Status(job, isUpstreamPaused: true));
-        Assert.Equal(("bad", "Failing: missed deadline"), JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] }));
+        Assert.Equal(("bad", "Missed deadline"), JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] }));
     }
 }

@@ -13,9 +13,9 @@ public sealed class NodeWordsSpec
     {
         var node = Node("n1") with { Drain = new Drain("n1", "new disk", "Ada", Noon) };
 
-        Assert.Equal(("stopped", "drained", "drained, active scheduler, 2 running"), (NodeWords.Kind(node), NodeWords.State(node), NodeWords.Doing(node, "n1", running: 2)));
-        Assert.Equal(("ok", "up", ""), (NodeWords.Kind(Node("n2")), NodeWords.State(Node("n2")), NodeWords.Doing(Node("n2"), "n1", running: 0)));
-        Assert.Equal("unreachable", NodeWords.Doing(node with { Status = "unreachable" }, "n1", running: 2));
+        Assert.Equal(("stopped", "drained"), (NodeWords.Kind(node), NodeWords.State(node)));
+        Assert.Equal(("ok", "up"), (NodeWords.Kind(Node("n2")), NodeWords.State(Node("n2"))));
+        Assert.Equal("unreachable", NodeWords.State(node with { Status = "unreachable" }));
     }
 
     private static NodeView Node(string name) =>

@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 using Dcron.Actors.Projection;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
+using Dcron.Ui.Editor;
 using Dcron.Ui.Now;
 
 namespace Dcron.Ui.Tests.Now;
@@ -24,17 +26,18 @@ public sealed class NowViewSpec
 
         Assert.Equal(["b", "a"], view.Running.Select(r => r.Execution.Job.Value));
         Assert.Equal("no node has the tag dc=eu", Assert.Single(view.Waiting).Reason);
-        Assert.Equal((2, 1, 2), (view.RunningTotal, view.WaitingTotal, view.ByNode["n1"]));
+        Assert.Equal((2, 1), (view.RunningTotal, view.WaitingTotal));
     }
 
     [Fact]
-    public void Names_each_job_once_by_its_next_due_time_within_the_hour()
+    public void Names_each_job_once_by_its_next_due_time_and_counts_those_within_the_hour()
     {
         var view = View(
             Job("a", [-1, 2, 4]), Job("b", [2, 3]), Job("late", [61]), Job("never", []),
             Job("c", [2]), Job("d", [2]));
 
-        var next = Assert.Single(view.Next);
+        var next = view.Next[0];
+        Assert.Equal("late", Assert.Single(view.Next[^1].Jobs).Value);
         Assert.Equal((Noon.AddMinutes(2), 4), (next.Due, next.Total));
         Assert.Equal(["a", "b", "c"], next.Jobs.Select(j => j.Value));
         Assert.Equal(4, view.NextTotal);
@@ -54,13 +57,43 @@ public sealed class NowViewSpec
         var picture = JobReadModel.Of([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null,
             [Attempt("deleted", AttemptState.Running, 60)]);
 
-        var view = NowView.Of(picture, Noon);
+        var view = NowView.Of(picture.Jobs, picture.Left, Noon);
 
         Assert.Equal(["deleted", "a"], view.Running.Select(r => r.Execution.Job.Value));
-        Assert.Equal(2, view.ByNode["n1"]);
     }
 
-    private static NowView View(params JobView[] jobs) => NowView.Of(JobReadModel.Of(jobs, 1, complete: true, staleSince: null), Noon);
+    [Fact]
+    public void Problems_are_grouped_by_cause_and_ordered_by_impact()
+    {
+        FailingJob[] failing =
+        [
+            Failing("alone", "failed", "exit code 1"), Failing("also-alone", "failed", "exit code 1"),
+            Failing("a", "failed", "exit code 1: no route"), Failing("b", "failed", "exit code 1: no route"),
+            Failing("root", "failed", "exit code 1: disk full"), Failing("child", "upstream", "", after: "root"),
+            Failing("grandchild", "upstream", "", after: "child"),
+            Failing("stopped", "quarantined", "unreadable") with { Finding = new Finding("work", "quarantined", Severity.Critical, "unreadable", "") },
+        ];
+
+        var groups = ProblemGroup.Of(failing).Select(group =>
+            $"{string.Join('+', group.Jobs.Select(one => one.Job.Definition.Name))}>{string.Join('+', group.Blocked.Select(job => job.Definition.Name))}");
+
+        Assert.Equal(["stopped>", "root>child+grandchild", "a+b>", "alone>", "also-alone>"], groups);
+    }
+
+    private static FailingJob Failing(string name, string code, string cause, string? after = null)
+    {
+        var job = Job(name, []) with { Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of(name), Noon), Outcome.Failed, "exit code 1", Noon)] };
+        if (after is not null)
+        {
+            var draft = JobDraft.New();
+            draft.Write($"name: {name}\nafter: {{jobs: [{after}]}}\nwork: {{kind: noop}}");
+            job = job with { Definition = draft.Definition! };
+        }
+
+        return new FailingJob(job, code, new Finding("jobs", after is null ? code : MissReason.Upstream.Code(), Severity.Warning, cause, ""));
+    }
+
+    private static NowView View(params JobView[] jobs) => NowView.Of(jobs, [], Noon);
 
     private static JobView Job(string name, int[] next, params ExecutionView[] open)
     {

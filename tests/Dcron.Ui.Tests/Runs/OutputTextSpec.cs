@@ -17,7 +17,7 @@ public sealed class OutputTextSpec
         Write("two\nthr");
         Write("ee");
 
-        Assert.Equal("3 lines", text.Count);
+        Assert.Equal(("3 lines", null), (text.Count, text.Incomplete));
         Assert.Equal([1, 2, 3], text.Select(null).Select(l => l.Number));
     }
 
@@ -28,6 +28,7 @@ public sealed class OutputTextSpec
         Write(string.Concat(lines.Take(1500)));
         Write(string.Concat(lines.TakeLast(1500)), skipped: lines[1500..^1500].Sum(l => l.Length));
 
+        Assert.StartsWith("Only 3,000 lines were searched; the others were discarded.", text.Incomplete);
         Assert.Equal("3,000 of about 20,000 lines", text.Count);
         Assert.Equal("fatal: no space left", Text(text.Select(null)[^1]));
     }

@@ -30,11 +30,15 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
         await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("an upstream job outside your label scope did not succeed");
         await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["1 upstream not shown", "shop-mail"]);
         await Expect(page.Page.Locator(".cause-acts button")).ToHaveCountAsync(0);
-        await page.MoveAsync("runs?job=shop-mail", "Manual runs are not shown");
+        await page.MoveAsync("runs", "Search output");
+        await Expect(page.Page.Locator(".run-table")).ToContainTextAsync("outside your label scope");
         Assert.DoesNotContain("hr-secret", string.Concat(sent), StringComparison.Ordinal);
-        await page.MoveAsync("runs?job=hr-secret", "No jobs found");
-        await page.MoveAsync("", "failed since yesterday");
+        await page.MoveAsync("runs?job=shop-mail", "Manual runs are not shown");
+        await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["shop-load", "shop-mail"]);
+        await page.MoveAsync("", "Next runs");
+        await Expect(page.Page.Locator(".inbox")).ToContainTextAsync("shop-mail");
         await Expect(page.Page.Locator(".channel-hint")).ToHaveCountAsync(0);
+        await page.MoveAsync("runs?job=hr-secret", "Job not found");
         foreach (var (name, _, _) in Enumerable.Reverse(jobs)) await cluster.Admin.SendAsync(HttpMethod.Delete, $"/api/jobs/{name}");
     }
 

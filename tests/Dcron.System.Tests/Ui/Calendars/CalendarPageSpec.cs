@@ -22,6 +22,7 @@ public sealed class CalendarPageSpec(UiCluster ui)
 
         await node.PutJobAsync("transfers", new { schedule = "0 9 * * *", work = new { kind = "noop" } });
         await page.MoveAsync("jobs/transfers/edit", "No changes yet");
+        await page.OpenSectionsAsync();
         await page.Named(AriaRole.Button, "+ bank-holidays").PressAsync("Enter");
         await page.Page.GetByLabel("Labels").FillAsync("team=bill");
         await page.UntilSaysAsync("2 changes");
@@ -31,7 +32,7 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.UntilSaysAsync("10 has no unit; use 10s, 10m or 10h");
         await page.Page.GetByLabel("Jitter").FillAsync("10m");
         await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
-        await page.UntilSaysAsync("starts up to 10 m later");
+        await page.UntilSaysAsync("starts up to 10 min later");
 
         await page.Named(AriaRole.Link, "bank-holidays").PressAsync("Enter");
         await page.UntilSaysAsync("Applies to 1 job");

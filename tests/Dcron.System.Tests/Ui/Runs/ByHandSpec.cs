@@ -18,6 +18,7 @@ public sealed class ByHandSpec(UiCluster ui)
         object[] inputs = [new { name = "region", choices = new[] { "eu", "us" }, @default = "eu" }, new { name = "note", @default = "" }];
         await Node.PutJobAsync("resend", new { schedule = "@manually", work = new { kind = "shell", command }, inputs });
         await using var page = await ui.OpenAsync("jobs/resend/edit");
+        await page.OpenSectionsAsync();
         await page.Page.GetByLabel("Mark stderr lines").PressAsync("Space");
         await page.Named(AriaRole.Button, "Add an input").PressAsync("Enter");
         await page.Named(AriaRole.Group, "Input 3").GetByLabel("Kind").SelectOptionAsync("date");
@@ -89,13 +90,13 @@ public sealed class ByHandSpec(UiCluster ui)
         using var killed = await Node.Http.PostAsync(holding.Headers.Location + "/kill", null);
         killed.EnsureSuccessStatusCode();
         await page.UntilSaysAsync("0 of 1 slots used");
-        await page.MoveAsync("jobs/stock", "2 succeeded, 1 unsuccessful");
+        await page.MoveAsync("jobs/stock", "2 of 3 succeeded");
         await Expect(page.Page.Locator(".lengths rect")).ToHaveCountAsync(3);
         await page.UntilSaysAsync("Due in Europe/Berlin");
         await page.ShootAsync("job-three-runs");
 
         await page.MoveAsync($"timeline?day={day}&label=pool%3Dnone", "0 total");
-        await page.EnterAsync("Filter by label", "pool=warehouse");
+        await page.ChooseLabelAsync("pool=warehouse");
         await page.UntilSaysAsync("3 total");
         await page.Page.Locator(".tallies").GetByText("1 failed").PressAsync("Enter");
         await page.Named(AriaRole.Region, "Run history").GetByRole(AriaRole.Link).PressAsync("Enter");
@@ -106,12 +107,7 @@ public sealed class ByHandSpec(UiCluster ui)
     public async Task A_label_and_all_jobs_are_paused_and_go_on()
     {
         await Node.PutJobAsync("to-archive", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "archive" } });
-        await using var page = await ui.OpenAsync("not-found", width: 390);
-        await page.Named(AriaRole.Button, "Menu").PressAsync("Enter");
-        await page.ShootAsync("menu-390");
-        foreach (var key in new[] { "Tab", "Tab", "Enter" }) await page.Page.Keyboard.PressAsync(key);
-        await Expect(page.Page.Locator("#places")).ToBeHiddenAsync();
-
+        await using var page = await ui.OpenAsync("jobs?state=paused", width: 390);
         await page.Named(AriaRole.Button, "Pause by label").PressAsync("Enter");
         await page.EnterAsync("For example team", "archive");
         await page.UntilSaysAsync("'archive' is not a valid label");
@@ -123,7 +119,7 @@ public sealed class ByHandSpec(UiCluster ui)
         await page.UntilSaysAsync("until 2099-01-01 12:00:00 UTC+01:00");
         await page.ShootAsync("pauses");
         await page.Named(AriaRole.Button, "Undo").PressAsync("Enter");
-        await Expect(page.Page.GetByText("It is being moved")).ToBeHiddenAsync();
+        await Expect(page.Page.GetByText("It is being moved")).ToHaveCountAsync(0);
 
         await page.Named(AriaRole.Button, "Pause all jobs").PressAsync("Enter");
         await page.EnterAsync("Reason", "Power is cut");

@@ -1,7 +1,7 @@
 using Dcron.Core.Health;
 using Dcron.Core.Nodes;
 
-namespace Dcron.Ui.Now;
+namespace Dcron.Ui.Nodes;
 
 /// <summary>Which of perhaps thousands of nodes a panel has room for.</summary>
 internal static class FewNodes

@@ -10,10 +10,10 @@ using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
-namespace Dcron.Ui.Pages;
+namespace Dcron.Ui.Nodes;
 
 /// <summary>Who schedules, who did before, who sees whom, and how the journal does.</summary>
-public sealed partial class ClusterPage
+public sealed partial class ClusterPanels
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
 

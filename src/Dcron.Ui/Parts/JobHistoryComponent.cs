@@ -2,11 +2,11 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
+using Dcron.Core.History;
 using Dcron.Ui.Live;
-using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 
-namespace Dcron.Ui.Night;
+namespace Dcron.Ui.Parts;
 
 /// <summary>Shows something that is read from the history of some jobs, and reads it again when one of those jobs changes.</summary>
 public abstract class JobHistoryComponent<T> : LiveComponent
@@ -82,7 +82,7 @@ public abstract class JobHistoryComponent<T> : LiveComponent
             (Found, Problem, HasRead, watched) = (found, null, true, [.. names]);
             fingerprint = FingerprintOf(jobs);
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException or TooManyDueTimesException)
         {
             if (read != reads) return;
             Problem = e.Message;

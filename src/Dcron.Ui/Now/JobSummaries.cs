@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Dcron.Core.Findings;
+using Dcron.Core.Jobs;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Now;
+
+/// <summary>How the jobs of a label are, or all jobs. It never reads the history.</summary>
+/// <param name="Recovered">Healthy now, after a failure within the last day.</param>
+internal sealed record JobSummary(JobsHealth Health, NowView Now, int Running, IReadOnlyList<JobView> Recovered)
+{
+    public IReadOnlySet<JobId> Failing { get; } = Health.Failing.Select(one => one.Job.Definition.Name).ToHashSet();
+
+    public IReadOnlyList<ProblemGroup> Problems => field ??= ProblemGroup.Of(Health.Failing);
+}
+
+/// <summary>A summary looks at every job, so all viewers share it for a moment.</summary>
+internal sealed class JobSummaries(IJobProjection projection, ClusterWatch cluster, TimeProvider clock)
+{
+    private static readonly TimeSpan MinAge = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<string, (JobSummary Summary, DateTimeOffset Expires)> kept = [];
+
+    public JobSummary Of(JobLabel? label)
+    {
+        var now = clock.GetUtcNow();
+        foreach (var expired in kept.Where(one => one.Value.Expires <= now)) kept.TryRemove(expired);
+        return kept.GetOrAdd($"{label}", _ => (Summarize(label, now), now + MinAge + (20 * (clock.GetUtcNow() - now)))).Summary;
+    }
+
+    /// <summary>The one line that says whether all is well, and its colour. Green never means that nobody knows, or that nothing runs.</summary>
+    public (string Kind, string Words) VerdictOf(JobLabel? label) => (Of(label).Health, cluster.Health?.BesidesJobs(label is not null)) switch
+    {
+        _ when projection.Current is not { Complete: true, StaleSince: null } || cluster.Problem is not null => ("warn", "No scheduler is reachable"),
+        (_, [{ Severity: Severity.Critical }, ..]) => ("bad", "Jobs are stalled"),
+        ({ Failing: [{ IsUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
+        ({ Failing.Length: > 0 and var count }, _) => ("bad", $"{BulkWords.Jobs(count)} {(count == 1 ? "is" : "are")} failing"),
+        (_, [_, ..]) => ("warn", "The cluster is degraded"),
+        ({ Total: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),
+        ({ Well: 0 }, _) => ("warn", "All jobs are paused"),
+        (_, null) => ("warn", "Checking the cluster…"),
+        _ => ("ok", "No jobs are failing"),
+    };
+
+    private JobSummary Summarize(JobLabel? label, DateTimeOffset now)
+    {
+        var model = projection.Current;
+        var jobs = label is { } wanted ? [.. model.Jobs.Where(job => wanted.IsOn(job.Definition))] : model.Jobs;
+        var blockers = cluster.BlockersOf(model, now);
+        var recovered = jobs.Where(job => job is { Pause: null, Last: [{ Outcome: Outcome.Succeeded }, ..] }
+            && job.Last.Any(last => last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost && last.At > now.AddDays(-1))
+            && JobFindings.Of(job, blockers.Find(job)) is null);
+        var view = NowView.Of(jobs, label is null ? model.Left : [], now);
+        return new JobSummary(JobsHealth.Of(jobs, blockers), view, jobs.Count(job => job.State == "running"), [.. recovered]);
+    }
+}

@@ -1,0 +1,39 @@
+using Dcron.Core.Findings;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Ui.Now;
+
+/// <summary>Jobs that fail for the same cause.</summary>
+/// <param name="Blocked">Dependent jobs that did not run because of them.</param>
+public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<JobView> Blocked)
+{
+    /// <summary>The most severe first, then those that affect the most jobs.</summary>
+    public static List<ProblemGroup> Of(IReadOnlyList<FailingJob> failing)
+    {
+        var byName = failing.ToDictionary(one => one.Job.Definition.Name);
+        var groups = failing.Select(one => (Job: one, Root: RootOf(one))).GroupBy(one => KeyOf(one.Root)).Select(same => new ProblemGroup(
+            [.. same.Where(one => ReferenceEquals(one.Job, one.Root)).Select(one => one.Job)],
+            [.. same.Where(one => !ReferenceEquals(one.Job, one.Root)).Select(one => one.Job.Job)]));
+        return [.. groups.OrderByDescending(group => (group.Jobs[0].Finding.Severity, group.Jobs.Count + group.Blocked.Count))];
+
+        FailingJob RootOf(FailingJob job)
+        {
+            // The limit ends a cycle of dependencies.
+            var root = job;
+            for (var depth = 0; depth < 1000; depth++)
+            {
+                if (root.Finding.Code != MissReason.Upstream.Code() || root.Job.Definition.Schedule is not AfterSchedule after) return root;
+                if (after.Jobs.Select(byName.GetValueOrDefault).FirstOrDefault(upstream => upstream is not null) is not { } next) return root;
+                root = next;
+            }
+
+            return job;
+        }
+    }
+
+    // An exit code without an error message does not show that two jobs have the same cause.
+    private static (string, string, JobId?) KeyOf(FailingJob one) => (
+        one.Finding.Code, one.Finding.Cause,
+        one.What == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause) ? one.Job.Definition.Name : (JobId?)null);
+}

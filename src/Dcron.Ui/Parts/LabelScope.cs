@@ -1,0 +1,25 @@
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Dcron.Ui.Parts;
+
+/// <summary>The label in the address, to which every page limits its jobs. <c>ui.js</c> carries it along links; an empty one ends that.</summary>
+internal static class LabelScope
+{
+    /// <summary>Null: all jobs.</summary>
+    public static JobLabel? Label(this NavigationManager navigation) =>
+        QueryHelpers.ParseQuery(new Uri(navigation.Uri).Query).TryGetValue("label", out var texts) && JobLabel.TryParse(texts[^1] ?? "", out var label)
+            ? label
+            : null;
+
+    public static bool IsInScope(this NavigationManager navigation, JobReadModel jobs, JobId job) =>
+        navigation.Label() is not { } label || (jobs.Find(job) is { } view && label.IsOn(view.Definition));
+
+    public static void NavigateInScope(this NavigationManager navigation, string address) =>
+        navigation.NavigateTo(navigation.Label() is { } label ? QueryHelpers.AddQueryString(address, "label", label.ToString()) : address);
+}
+
+/// <summary>The current address. A page that takes it as a cascading parameter is rendered again when its query changes.</summary>
+public sealed record PageAddress(string Uri);
