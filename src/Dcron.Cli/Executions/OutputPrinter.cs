@@ -10,6 +10,7 @@ namespace Dcron.Cli.Executions;
 /// <param name="linesToSkip">From the beginning.</param>
 internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
 {
+    private int skipped;
     private string unfinished = "";
     private bool hasStyled;
 
@@ -20,11 +21,11 @@ internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) 
     public void Write(string text)
     {
         var start = 0;
-        while (linesToSkip > 0)
+        while (skipped < linesToSkip)
         {
             start = text.IndexOf('\n', start) + 1;
             if (start == 0) return;
-            linesToSkip--;
+            skipped++;
         }
 
         text = unfinished + text[start..];

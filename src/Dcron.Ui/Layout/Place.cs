@@ -17,7 +17,7 @@ internal sealed record Place(string Name, string Icon, PageLink[] Tabs, params P
             new("Failing jobs", "jobs?state=failing"), new("Pause or resume jobs", "jobs?state=paused"), new("Trash", "deleted")),
         new(
             "Runs", Icons.Material.Rounded.History,
-            [new("Runs", "runs"), new("Run report", "night"), new("Timeline", "timeline"), new("Queue", "queue"), new("Search output", "search")]),
+            [new("Runs", "runs"), new("Run report", "night"), new("Timeline", "timeline"), new("Queue", "queue"), new("Search", "search")]),
         new(
             "Alerts", Icons.Material.Rounded.NotificationsNone, [new("Alerts", "alerts"), new("Channels", "alerts/channels", Right.SeeAll)],
             new PageLink("Silence or acknowledge an alert", "alerts", Right.Operate)),

@@ -37,6 +37,7 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
         _ when projection.Current is not { Complete: true, StaleSince: null } || cluster.Problem is not null => ("warn", "No scheduler is reachable"),
         (_, [{ Severity: Severity.Critical }, ..]) => ("bad", "Jobs are stalled"),
         ({ Failing: [{ IsUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
+        ({ Failing: [_, ..] failing }, _) when failing.All(one => one.What == "cannot run") => ("bad", $"{BulkWords.Jobs(failing.Length)} cannot run"),
         ({ Failing.Length: > 0 and var count }, _) => ("bad", $"{BulkWords.Jobs(count)} {(count == 1 ? "is" : "are")} failing"),
         (_, [_, ..]) => ("warn", "The cluster is degraded"),
         ({ Total: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),

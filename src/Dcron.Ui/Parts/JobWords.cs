@@ -21,7 +21,7 @@ internal static class JobWords
             ("running", { Finding.Code: "failed" or "lost" }) => ("bad", "Running again"),
             ("running", { } problem) => ("bad", problem.What.Capital()),
             _ when hindrance is not null => ("warn", Hindered(hindrance)),
-            (_, { } problem) => ("bad", problem.What.Capital()),
+            (_, { } problem) => (FindingStyles.Kind(problem), problem.What.Capital()),
             _ when isUpstreamPaused => ("stopped", "Upstream job paused"),
             _ when job.Recent.IsFlapping() => ("warn", "Flapping"),
             ("idle", _) => ("skip", "Idle"),

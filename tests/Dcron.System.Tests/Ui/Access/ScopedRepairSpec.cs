@@ -30,7 +30,7 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
         await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("an upstream job outside your label scope did not succeed");
         await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["1 upstream not shown", "shop-mail"]);
         await Expect(page.Page.Locator(".cause-acts button")).ToHaveCountAsync(0);
-        await page.MoveAsync("runs", "Search output");
+        await page.MoveAsync("runs", "Timeline");
         await Expect(page.Page.Locator(".run-table")).ToContainTextAsync("outside your label scope");
         Assert.DoesNotContain("hr-secret", string.Concat(sent), StringComparison.Ordinal);
         await page.MoveAsync("runs?job=shop-mail", "Manual runs are not shown");
