@@ -16,7 +16,7 @@ internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
           run         Run a job now
           logs        Print a job's output
           why         Explain why a job did or did not run
-          report      Show what failed or did not run, grouped by cause
+          report      Group failed runs by cause: last night, or as in 'report 2h'
           alert       Acknowledge and silence alerts, and set up channels
 
         Jobs

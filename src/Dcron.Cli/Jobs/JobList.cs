@@ -58,7 +58,7 @@ internal static class JobList
         var (rows, isStale) = (new List<string[]>(), false);
         await foreach (var job in jobs)
         {
-            rows.Add(Row(job.Value, new JobOutline(job.Json)));
+            rows.Add(Row(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
             isStale |= job.IsStale;
         }
 
@@ -71,10 +71,12 @@ internal static class JobList
         if (isStale) terminal.Note("This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'.");
     }
 
-    private static string[] Row(JobResponse job, JobOutline outline) =>
+    // A whole warning would wrap every row on a terminal. 'dcron job show' has it.
+    private static string[] Row(JobResponse job, JobOutline outline, bool isShort) =>
     [
         outline.Name, Schedule(outline), outline.Timezone, State(job), job.Next is [var next, ..] ? next.Text() : "",
-        job.Last is [var last, ..] ? last.Marked ? "Marked" : last.Outcome : "", string.Join("; ", job.Warnings), Source(outline),
+        job.Last is [var last, ..] ? last.Marked ? "Marked" : last.Outcome : "",
+        Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue), Source(outline),
     ];
 
     /// <summary>Empty: no watched crontab defines the job.</summary>

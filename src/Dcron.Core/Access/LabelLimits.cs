@@ -24,11 +24,12 @@ public static class LabelLimits
     public static string? WhyNot(Caller caller, JobDefinition job) =>
         caller.Covers(job) ? null : $"'{caller.Name}' has the role {caller.Standing}, and job '{job.Name}' would not have those labels. Add them to the job.";
 
-    public static bool Covers(this Caller caller, EarlierDefinition earlier)
+    public static bool Covers(this Caller caller, EarlierDefinition earlier) => !caller.IsLimited || earlier.HasLabels(caller.Labels);
+
+    public static bool HasLabels(this EarlierDefinition earlier, params IEnumerable<JobLabel> wanted)
     {
-        if (!caller.IsLimited) return true;
         using var document = JsonDocument.Parse(earlier.Document.AsMemory());
         return document.RootElement.TryGetProperty("labels", out var labels)
-            && caller.Labels.All(label => labels.TryGetProperty(label.Name, out var value) && value.ValueEquals(label.Value));
+            && wanted.All(label => labels.TryGetProperty(label.Name, out var value) && value.ValueEquals(label.Value));
     }
 }

@@ -37,7 +37,7 @@ public static class Why
     {
         var said = ImmutableArray.CreateBuilder<string>();
         if (job.Fault is { } fault) said.Add($"The job is quarantined: {StoredReason.Display(fault)}. Fix the job and save it again.");
-        if (job.Problem is { } problem) said.Add($"The job is not running: {problem.Cause}. {problem.Reason.Remedy(job.Definition.Name.Value)}");
+        if (job.Problem is { } problem) said.Add($"New runs are not starting: {problem.Cause}. {problem.Reason.Remedy(job.Definition.Name.Value)}");
         if (job.Pause is { } pause) said.Add(Paused(job, pause));
         if (job.Definition.StartsAt is { } starts && starts > now) said.Add(NotActiveYet(starts));
         if (job.Definition.ExpiresAt is { } expires && expires <= now) said.Add(Expired(expires));

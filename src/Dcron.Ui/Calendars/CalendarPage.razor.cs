@@ -157,7 +157,7 @@ public sealed partial class CalendarPage
     {
         if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted")) return;
         Begin(null);
-        Navigation.NavigateTo("calendars");
+        Navigation.NavigateInScope("calendars");
     }
 
     private async Task ImportAsync(InputFileChangeEventArgs chosen)

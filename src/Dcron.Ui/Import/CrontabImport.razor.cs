@@ -2,6 +2,7 @@ using Dcron.Actors.Projection;
 using Dcron.Application.Jobs;
 using Dcron.Core.Crontabs;
 using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 using MudBlazor;
@@ -104,6 +105,6 @@ public sealed partial class CrontabImport
         // The dialog stays when the page below it has turned into a list of jobs.
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
-        Navigation.NavigateTo("jobs");
+        Navigation.NavigateInScope("jobs");
     }
 }

@@ -2,6 +2,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
 using Dcron.Application.Migration;
+using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
@@ -49,6 +50,6 @@ public sealed partial class DkronImport
         var run = Dkron.CopyAll(Acceptable, disabled);
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
-        Navigation.NavigateTo("jobs");
+        Navigation.NavigateInScope("jobs");
     }
 }

@@ -15,7 +15,6 @@ public sealed partial class MainLayout : IDisposable
 
     private DotNetObjectReference<MainLayout>? self;
     private ErrorBoundary? boundary;
-    private PageAddress? address;
     private string theme = "system";
     private bool dark;
     private bool helping;
@@ -43,12 +42,8 @@ public sealed partial class MainLayout : IDisposable
 
     protected override void OnInitialized() => (theme, dark) = (Viewer.Theme, Viewer.Dark);
 
-    protected override void OnParametersSet()
-    {
-        address = new PageAddress(Navigation.Uri);
-        // A page that failed must not keep the next one from being shown.
-        boundary?.Recover();
-    }
+    // A page that failed must not keep the next one from being shown.
+    protected override void OnParametersSet() => boundary?.Recover();
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
@@ -64,8 +59,7 @@ public sealed partial class MainLayout : IDisposable
     [JSInvokable]
     public async Task KeyPressed(string chord)
     {
-        if (chord == "/") await Script.InvokeVoidAsync("dcron.focus", "#find");
-        else if (chord == "?") await HelpAsync();
+        if (chord == "?") await HelpAsync();
         else if (Place.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateInScope(place.Tabs[0].Address);
     }
 

@@ -14,13 +14,13 @@ internal sealed record Place(string Name, string Icon, PageLink[] Tabs, params P
         new(
             "Jobs", Icons.Material.Rounded.Checklist, [new("Jobs", "jobs")],
             new("New job", "new", Right.Edit), new("Import jobs", "import", Right.Edit), new("Spread jobs", "spread", Right.Edit),
-            new("Failing jobs", "jobs?state=failing"), new("Pause or resume jobs", "jobs?state=paused"), new("Trash", "deleted")),
+            new("Failing jobs", "jobs?state=failing"), new("Pauses: pause or resume", "jobs?state=paused"), new("Trash", "deleted")),
         new(
             "Runs", Icons.Material.Rounded.History,
             [new("Runs", "runs"), new("Run report", "night"), new("Timeline", "timeline"), new("Queue", "queue"), new("Search", "search")]),
         new(
             "Alerts", Icons.Material.Rounded.NotificationsNone, [new("Alerts", "alerts"), new("Channels", "alerts/channels", Right.SeeAll)],
-            new PageLink("Silence or acknowledge an alert", "alerts", Right.Operate)),
+            new PageLink("Silences and acknowledgements", "alerts", Right.Operate)),
         new(
             "System", Icons.Material.Rounded.Dns,
             [

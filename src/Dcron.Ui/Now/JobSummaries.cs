@@ -10,8 +10,10 @@ namespace Dcron.Ui.Now;
 
 /// <summary>How the jobs of a label are, or all jobs. It never reads the history.</summary>
 /// <param name="Recovered">Healthy now, after a failure within the last day.</param>
-internal sealed record JobSummary(JobsHealth Health, NowView Now, int Running, IReadOnlyList<JobView> Recovered)
+internal sealed record JobSummary(JobsHealth Health, NowView Now, IReadOnlyDictionary<string, int> ByState, IReadOnlyList<JobView> Recovered)
 {
+    public int Paused => ByState.GetValueOrDefault("paused");
+
     public IReadOnlySet<JobId> Failing { get; } = Health.Failing.Select(one => one.Job.Definition.Name).ToHashSet();
 
     public IReadOnlyList<ProblemGroup> Problems => field ??= ProblemGroup.Of(Health.Failing);
@@ -55,6 +57,6 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
             && job.Last.Any(last => last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost && last.At > now.AddDays(-1))
             && JobFindings.Of(job, blockers.Find(job)) is null);
         var view = NowView.Of(jobs, label is null ? model.Left : [], now);
-        return new JobSummary(JobsHealth.Of(jobs, blockers), view, jobs.Count(job => job.State == "running"), [.. recovered]);
+        return new JobSummary(JobsHealth.Of(jobs, blockers), view, jobs.CountBy(job => job.State).ToDictionary(), [.. recovered]);
     }
 }

@@ -13,6 +13,7 @@ using Dcron.Core.Jobs;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Editor;
 using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
 using Microsoft.JSInterop;
@@ -97,7 +98,7 @@ public sealed partial class EditorPage
         watched = null;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
-            Begin(JobDraft.New(Viewer.Zone, IsTaken, CallerContext.Caller!.Labels));
+            Begin(JobDraft.New(Viewer.Zone, IsTaken, LabelsOfNewJob));
             return;
         }
 
@@ -107,6 +108,10 @@ public sealed partial class EditorPage
         else if (Name is not null) await BeginAsync(view);
         else Begin(JobDraft.CopyOf(view.Definition, FreeName(job), IsTaken));
     }
+
+    // Otherwise the new job would be missing from the view that it was created in.
+    private IEnumerable<JobLabel> LabelsOfNewJob =>
+        CallerContext.Caller!.Labels.UnionBy(Navigation.Label() is { } chosen ? [chosen] : [], label => label.Name);
 
     protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync);
 
@@ -224,7 +229,7 @@ public sealed partial class EditorPage
     private void Leave(JobDefinition job)
     {
         saved = true;
-        Navigation.NavigateTo(Address(job.Name.Value));
+        Navigation.NavigateInScope(Address(job.Name.Value));
     }
 
     private async Task AskAsync(LocationChangingContext change)

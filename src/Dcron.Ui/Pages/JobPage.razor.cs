@@ -136,6 +136,6 @@ public sealed partial class JobPage
     private async Task AskAsync(BulkKind kind)
     {
         var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, 1), new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } });
-        if (kind == BulkKind.Delete && await dialog.Result is { Data: true }) Navigation.NavigateTo("jobs");
+        if (kind == BulkKind.Delete && await dialog.Result is { Data: true }) Navigation.NavigateInScope("jobs");
     }
 }

@@ -50,9 +50,9 @@ public sealed partial class JobsPage
     [Inject]
     private JobSummaries Summaries { get; set; } = null!;
 
-    // Makes the page render when its query changes. JobsAddress reads the query.
-    [CascadingParameter]
-    private PageAddress? Address { get; set; }
+    // One such parameter makes the page render at any change of the query, which JobsAddress reads.
+    [SupplyParameterFromQuery]
+    private string? Label { get; set; }
 
     private bool MayPick => CallerContext.May(Right.Operate);
 
@@ -65,8 +65,9 @@ public sealed partial class JobsPage
     {
         get
         {
-            var (health, _, running, _) = Summaries.Of(shown.Query.Label);
-            return [(null, health.Total), (ShownJobs.Failing, health.Failing.Length), ("running", running), ("paused", health.Paused)];
+            var summary = Summaries.Of(shown.Query.Label);
+            var running = summary.ByState.GetValueOrDefault("running");
+            return [(null, summary.Health.Total), (ShownJobs.Failing, summary.Failing.Count), ("running", running), ("paused", summary.Paused)];
         }
     }
 

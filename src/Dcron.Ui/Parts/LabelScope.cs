@@ -20,6 +20,3 @@ internal static class LabelScope
     public static void NavigateInScope(this NavigationManager navigation, string address) =>
         navigation.NavigateTo(navigation.Label() is { } label ? QueryHelpers.AddQueryString(address, "label", label.ToString()) : address);
 }
-
-/// <summary>The current address. A page that takes it as a cascading parameter is rendered again when its query changes.</summary>
-public sealed record PageAddress(string Uri);

@@ -42,7 +42,7 @@ internal sealed class OutputText
     /// <summary>Null: every line is here, so a filter has seen them all.</summary>
     public string? Incomplete => text.Dropped == 0 && cutBytes == 0 ? null
         : FormattableString.Invariant($"Only {Written - text.Dropped:N0} lines were searched; the others were discarded. ")
-            + "To keep all output, set copyOutput in the job.";
+            + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
 
     private void AddGap(long bytes)
     {

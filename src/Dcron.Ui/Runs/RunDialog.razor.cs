@@ -11,6 +11,7 @@ using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Work;
 using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
@@ -109,7 +110,7 @@ public sealed partial class RunDialog
             problem = JobReplies.WhyNot(reply);
             if (reply is not JobReply.RunAccepted accepted) return;
             Dialog.Close();
-            Navigation.NavigateTo("executions/" + Uri.EscapeDataString(accepted.Execution.ToString()));
+            Navigation.NavigateInScope("executions/" + Uri.EscapeDataString(accepted.Execution.ToString()));
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {

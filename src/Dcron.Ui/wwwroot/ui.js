@@ -81,7 +81,6 @@
     watch(page) { system.addEventListener('change', () => page.invokeMethodAsync('SystemThemeChanged', tell().dark === '1')); },
     // From now on the page answers to clicks and keys.
     keys(page) { pages.keys = page; html.dataset.live = ''; },
-    focus(selector) { document.querySelector(selector)?.focus(); },
     // What somebody was writing when the page was loaded again: given back once.
     kept(what) {
       const text = sessionStorage.getItem(keptAs(what));
@@ -156,11 +155,10 @@
   let after = 0;
   document.addEventListener('keydown', e => {
     if (!pages.keys || e.ctrlKey || e.metaKey || e.altKey || e.target.closest('input, textarea, select, [contenteditable]')) return;
+    // A round trip to the node would lose the first letters.
+    if (e.key === '/') { e.preventDefault(); return document.getElementById('find').focus(); }
     const chord = Date.now() - after < 1200 ? 'g' + e.key : e.key;
     after = e.key === 'g' ? Date.now() : 0;
-    if (chord === '/' || chord === '?' || chord.length === 2 && chord[0] === 'g' && chord !== 'gg') {
-      if (chord === '/') e.preventDefault();
-      pages.keys.invokeMethodAsync('KeyPressed', chord);
-    }
+    if (chord === '?' || chord.length === 2 && chord[0] === 'g' && chord !== 'gg') pages.keys.invokeMethodAsync('KeyPressed', chord);
   });
 })();

@@ -18,7 +18,11 @@ public sealed class ChannelsPageSpec
             await using var browser = await UiBrowser.StartAsync();
             await node.UntilReadyAsync();
             await using var page = await browser.OpenAsync(node.Http.BaseAddress!.ToString(), () => node.Log);
-            await page.GoAsync("alerts/channels");
+            await page.GoAsync("");
+            await Assertions.Expect(page.Page.Locator(".first h2")).ToHaveTextAsync(["Add your jobs", "Get notified", "Add nodes"]);
+            await page.AssertAccessibleAsync();
+            await page.Named(AriaRole.Link, "Set up alerts").ClickAsync();
+            await page.UntilSaysAsync("Where alerts are sent");
             await page.AssertEveryLookAsync("channels-first");
 
             await AddSlackAsync(page, hook);

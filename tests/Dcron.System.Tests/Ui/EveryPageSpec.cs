@@ -72,9 +72,12 @@ public sealed class EveryPageSpec(UiCluster ui)
         await page.UntilAtAsync("jobs?state=paused");
         await page.GoAsync("runs?job=sales-facts");
         await page.UntilAtAsync("jobs/sales-facts?tab=grid");
+        await Assertions.Expect(page.Page.Locator(".run-grid")).ToBeVisibleAsync();
 
-        await page.Page.Locator("#find").FillAsync("channels");
+        await page.Page.Keyboard.TypeAsync("/channels");
         await page.Named(AriaRole.Option, "Channels").ClickAsync();
         await page.UntilAtAsync("alerts/channels");
+        await page.MoveAsync("new?label=team%3Dops", "Create job");
+        await Assertions.Expect(page.Page.GetByLabel("Labels", new PageGetByLabelOptions { Exact = true })).ToHaveValueAsync("team=ops");
     }
 }

@@ -147,7 +147,8 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Named(AriaRole.Button, "Done").ClickAsync();
         await page.UntilAtAsync("jobs");
 
-        await page.GoAsync("deleted");
+        await page.MoveAsync("deleted?label=team%3Dnone", "No deleted job has this label");
+        await page.ChooseLabelAsync("");
         await Assertions.Expect(page.Named(AriaRole.Link, "not-wanted")).ToBeVisibleAsync();
         await page.AssertAccessibleAsync();
         await page.GoAsync("jobs/not-wanted");

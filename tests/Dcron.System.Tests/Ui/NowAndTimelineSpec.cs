@@ -35,6 +35,10 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await Assertions.Expect(problem).ToContainTextAsync("Silenced until");
         await page.Named(AriaRole.Button, "Acknowledge: now-broken").PressAsync("Enter");
         await Assertions.Expect(problem).ToContainTextAsync("Acknowledged");
+        await page.Page.Locator(".rail a[href=alerts]").ClickAsync();
+        await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).ToContainTextAsync("now-broken failed");
+        await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).Not.ToContainTextAsync("import-orders");
+        await page.Page.GoBackAsync();
         await File.WriteAllTextAsync(repaired, "");
         await PressTwiceAsync("Rerun now-broken", "Rerun");
         await page.UntilSaysAsync("No jobs are failing");
