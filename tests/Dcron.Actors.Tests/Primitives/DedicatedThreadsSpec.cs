@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
 using Dcron.Actors.Primitives;
 
 namespace Dcron.Actors.Tests.Primitives;
@@ -10,16 +12,15 @@ public sealed class DedicatedThreadsSpec
     [InlineData("foreground", false)]
     public async Task Runs_tasks_on_a_thread_of_the_configured_type_also_after_one_has_failed(string type, bool isBackground)
     {
-        var system = ActorSystem.Create("dedicated", $$"""
-            akka { loglevel = OFF, stdout-loglevel = OFF }
-            own { type = Dispatcher, executor = "{{typeof(DedicatedThreads).AssemblyQualifiedName}}", dedicated-thread-pool.thread-count = 1 }
-            own.dedicated-thread-pool.threadtype = {{type}}
-            """);
-        var dispatcher = system.Dispatchers.Lookup("own");
+        var system = ActorSystem.Create("dedicated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+        var config = ConfigurationFactory.ParseString($"dedicated-thread-pool {{ thread-count = 1, threadtype = {type} }}");
+        // Akka shuts a dispatcher down by a timer, which can end with the system first. A foreground thread would then outlive the test run.
+        var pool = new DedicatedThreads(config, system.Dispatchers.Prerequisites).Produce("own");
         var thread = new TaskCompletionSource<(string?, bool)>(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        dispatcher.Schedule(() => throw new InvalidOperationException());
-        dispatcher.Schedule(() => thread.SetResult((Thread.CurrentThread.Name, Thread.CurrentThread.IsBackground)));
+        pool.Execute(new ActionRunnable(() => throw new InvalidOperationException()));
+        pool.Execute(new ActionRunnable(() => thread.SetResult((Thread.CurrentThread.Name, Thread.CurrentThread.IsBackground))));
+        pool.Shutdown();
 
         var seen = await thread.Task;
         await system.Terminate();
