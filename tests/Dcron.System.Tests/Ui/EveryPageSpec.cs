@@ -24,7 +24,7 @@ public sealed class EveryPageSpec(UiCluster ui)
     public async Task Is_drawn_and_accessible(string address, string name)
     {
         await using var page = await ui.OpenAsync(address, dark: true);
-        await page.UntilSaysAsync(address is "" or "jobs" or "jobs/orders-extract" ? "remaining connection slots" : "Dcron");
+        await page.UntilSaysAsync(address is "" or "jobs" or "jobs/orders-extract" ? "code 2" : "Dcron");
         await page.AssertFocusIsSeenAsync();
         await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
         await page.AssertEveryLookAsync(name);

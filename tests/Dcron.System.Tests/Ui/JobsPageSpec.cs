@@ -53,13 +53,13 @@ public sealed class JobsPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("jobs");
         await page.Page.SetViewportSizeAsync(1440, 300);
-        var link = page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "dunning", Exact = true });
+        var link = page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "bank-statements", Exact = true });
         await link.HoverAsync();
         var place = await page.Page.EvaluateAsync<int>("scrollY");
         Assert.True(place > 0, "The job is to be seen without going down.");
 
         await link.ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Heading, "dunning")).ToBeFocusedAsync();
+        await Assertions.Expect(page.Named(AriaRole.Heading, "bank-statements")).ToBeFocusedAsync();
         await page.Page.GoBackAsync();
 
         await page.Page.WaitForFunctionAsync("place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2", place);
