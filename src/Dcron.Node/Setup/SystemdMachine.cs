@@ -13,7 +13,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
 
     public string Root => root;
 
-    /// <summary>Without the home and the settings of whoever has called sudo.</summary>
+    /// <summary>Without the home directory and settings of the user who ran sudo.</summary>
     public Dictionary<string, string> RootEnvironment { get; } = new()
     {
         ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin",
