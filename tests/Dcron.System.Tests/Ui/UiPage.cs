@@ -180,7 +180,7 @@ public sealed class UiPage : IAsyncDisposable
         await AssertFocusIsSeenAsync();
     }
 
-    /// <summary>Asserts that axe finds nothing: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>
+    /// <summary>Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown first.</summary>
     public async Task AssertAccessibleAsync()
     {
         // Once for each document, and only what is wrong is described: the rest would cost more than looking does.
