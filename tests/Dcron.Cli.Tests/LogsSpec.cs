@@ -70,6 +70,32 @@ public sealed class LogsSpec
         Assert.Equal((0, "08\n"), (run.ExitCode, run.Out));
     }
 
+    [Fact]
+    public async Task Follows_a_running_attempt_from_its_last_lines()
+    {
+        const string id = "a.20261124T060000Z";
+        var state = "running";
+        await using var server = await FakeServer.StartAsync(request =>
+        {
+            if (request.Contains("follow=true", StringComparison.Ordinal))
+            {
+                state = "ended";
+                return (200, "event: output\ndata: {\"offset\":0,\"skipped\":0,\"text\":\"1\\n2\\n3\\n4\\n\"}\n\nevent: end\ndata: {}\n\n");
+            }
+
+            if (request.Contains("/output", StringComparison.Ordinal)) return (200, "1\n2\n3\n");
+            var outcome = state == "ended" ? "\"Succeeded\"" : "null";
+            return (200, $$"""
+                {"id":"{{id}}","outcome":{{outcome}},
+                 "attempts":[{"node":"n1","number":1,"state":"{{state}}","startedAt":"2026-11-24T06:00:00Z","outcome":{{outcome}}}]}
+                """);
+        });
+
+        var run = await server.RunAsync("", ["logs", id, "-f", "-n", "1"], terminal => terminal with { Clock = TimeProvider.System });
+
+        Assert.Equal((0, "3\n4\n"), (run.ExitCode, run.Out));
+    }
+
     private static string Ran(string hour) => $$"""
         {"id":"a.20261124T{{hour}}0000Z","due":"2026-11-24T{{hour}}:00:00Z","outcome":"Failed",
          "attempts":[{"node":"n1","number":1,"state":"ended","outcome":"Failed","startedAt":"2026-11-24T{{hour}}:00:00Z","output":"{{hour}}\n"}]}

@@ -41,6 +41,19 @@ public sealed class ScheduleWarningsSpec : ApiSpec
         Assert.Equal($"Schedule: every day at {run.Out[11..16]}, UTC\n", run.Error);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_job_list_shortens_a_warning_only_on_a_terminal(bool isTerminal)
+    {
+        await RunAsync("job apply -f -", isTerminal: false);
+
+        var run = await RunAsync("job list", isTerminal);
+
+        Assert.Contains("schedule: '0 12 * * ? *'", run.Out);
+        Assert.Equal(!isTerminal, run.Out.Contains("AWS cron expression", StringComparison.Ordinal));
+    }
+
     private Task<CliRun> RunAsync(string line, bool isTerminal) => CliRun.OfAsync(
         [.. ShellWords.Split(line, out _)], Document, Host.Http.BaseAddress!.ToString(), terminal => terminal with { OutIsTerminal = isTerminal });
 }

@@ -61,14 +61,18 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
 
         // A run that is still open has its own card, so its alerts are not further problems.
         var open = groups.Where(group => group.Root.Fate == Fate.Open).SelectMany(group => group.Jobs).ToHashSet();
+        var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
         return new NightReport(question, tally.Counts, tally.Steps, [.. shown], [.. notes], tally.Unread.Count == 0 && quarantined.Count == 0)
         {
-            Causes = groups.Count(group => group.NeedsLook) + alerts.Count(alert => !alert.Jobs.All(open.Contains)),
+            Causes = groups.Count(group => group.NeedsLook) + otherAlerts.Count,
+            Recovered = groups.Count(HasRecovered) + otherAlerts.Count(alert => !alert.IsFiring),
             Alerts = [.. alerts.Take(NightReport.MaxGroups).Select(alert => IsLimited ? alert with { Cause = chains.Redact(alert.Cause) } : alert)],
         };
 
         Task<NightGroup> ExplainUnlessSkippedAsync(NightGroup group) =>
             group.Root.Fate == Fate.LeftOut ? Task.FromResult(group) : ExplainAsync(group, [], chains, cancel);
+
+        bool HasRecovered(NightGroup group) => group.Root.IsBad && group.Roots.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
 
         bool IsShown(DueFate due) => !Masks || question.Covers(jobs.Find(due.Job)!.Definition);
     }
@@ -165,14 +169,15 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         async Task<ExecutionView?> FindAsync(ExecutionId id) => (IsHttp(id.Job) ? census?.Find(id) : null) ?? await client.FindExecutionAsync(id, cancel);
     }
 
+    private static bool HasSucceededAfter(JobView job, DateTimeOffset due) =>
+        job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > due && !StoredReason.IsMark(last.Outcome, last.Reason);
+
     private async Task<NightGroup> ExplainAsync(NightGroup group, List<DueFate> known, JobChains chains, CancellationToken cancel)
     {
         var (root, job) = (group.Root, chains.Find(group.Root.Job)!);
         var sameRun = known.Concat(group.Roots).Concat(group.OtherBlockers).Concat(group.Downstream).Where(due => due.Due == root.Due);
         var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id } ? await client.FindExecutionAsync(id, cancel) : null;
-        var latest = group.Roots.Max(one => one.Due);
-        var works = root.IsBad && job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > latest
-            && !StoredReason.IsMark(last.Outcome, last.Reason);
+        var works = root.IsBad && HasSucceededAfter(job, group.Roots.Max(one => one.Due));
         return group with
         {
             Cause = IsLimited ? chains.Redact(group.Cause) : group.Cause,

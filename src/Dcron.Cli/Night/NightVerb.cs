@@ -30,7 +30,7 @@ internal static class NightVerb
             {
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
-                    throw Failure.WrongCall($"Unknown option '{unknown}'. Run 'dcron report --help' for usage.");
+                    throw Failure.WrongCall($"Unknown option '{unknown}'. A period needs no option, as in 'dcron report since friday'.");
                 var filter = new NightFilter(
                     string.Join(' ', words), parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal), parsed.GetValue(label), parsed.GetValue(owner));
                 if (parsed.GetValue(from) is not [_, ..] jobs) await ShowAsync(session, filter, cancel);

@@ -17,6 +17,9 @@ public sealed record NightReport(
     /// <summary>Groups that need attention and other alerts, including those that are not listed.</summary>
     public int Causes { get; init; }
 
+    /// <summary>Those of <see cref="Causes"/> whose jobs have succeeded since, or whose alerts have resolved.</summary>
+    public int Recovered { get; init; }
+
     /// <summary>At most <see cref="MaxGroups"/>.</summary>
     public ImmutableArray<ReportedAlert> Alerts { get; init; } = [];
 
@@ -27,7 +30,9 @@ public sealed record NightReport(
         0 when !IsComplete => "The report is incomplete",
         0 when Counts.Due == 0 => "No runs were scheduled",
         0 => Counts[Fate.Ran] == Counts.Due ? "All runs succeeded" : "Nothing needs attention",
+        1 when Recovered == 1 => "1 problem, since recovered",
         1 => "1 problem needs attention",
+        _ when Recovered > 0 => $"{Causes:N0} problems, {(Recovered == Causes ? "all" : $"{Recovered:N0}")} since recovered",
         _ => $"{Causes:N0} problems need attention",
     };
 }

@@ -49,8 +49,12 @@ public static class NightWords
         return group.Root.IsBad ? $"As a result, {Names(jobs)} did not run." : $"{Names(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
     }
 
-    public static string Sentence(this NightGroup group) =>
-        $"{group.Title()}{(group.Cause.Length > 0 ? ": " : "")}{StoredReason.Display(group.Cause).TrimEnd('.')}. {group.Consequence()}".TrimEnd();
+    public static string Sentence(this NightGroup group)
+    {
+        // The title already says "was killed".
+        var cause = group.Cause is "" or "killed" ? "" : ": " + StoredReason.Display(group.Cause).TrimEnd('.');
+        return $"{group.Title()}{cause}. {group.Consequence()}".TrimEnd();
+    }
 
     /// <summary>When it was due, and where and how it ended.</summary>
     public static string Circumstances(this NightGroup group, NightWindow window)

@@ -33,7 +33,7 @@ public static class RootCauses
             .OrderByDescending(root => anyDownstream ? downstream[root.Place].Count() : 0).ThenByDescending(root => root.Due).ThenBy(root => root.Job)
             .GroupBy(KeyOf)
             .Select(roots => new NightGroup(
-                Diagnose(roots.First()).Text,
+                CauseOf(roots),
                 [.. roots],
                 anyDownstream ? [.. roots.SelectMany(root => downstream[root.Place]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)] : []))
             .Select(group => anyDownstream ? WithBlocked(group, known, chains) : group);
@@ -45,6 +45,14 @@ public static class RootCauses
             Fate.Marked => new Diagnosis(StoredReason.NoteOfMark(root.Entry.Reason), IsShared: true),
             _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)),
         };
+
+        // Skips behind different runs of a job form one group, so it must not blame one run for all of them.
+        string CauseOf(IEnumerable<DueFate> roots)
+        {
+            var cause = Diagnose(roots.First()).Text;
+            var blamesOneOfMany = StoredReason.Classify(cause) == MissReason.Overlap && roots.Any(root => root.Entry.Reason != cause);
+            return blamesOneOfMany ? "overlap: earlier runs were still running or queued" : cause;
+        }
 
         (string, bool, string, JobId?) KeyOf(DueFate root)
         {

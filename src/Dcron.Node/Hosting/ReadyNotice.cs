@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
@@ -34,7 +35,9 @@ internal sealed class ReadyNotice(
         systemd.Notify(ServiceState.Ready);
         services.GetRequiredService<Readiness>().IsReady = true;
         await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
-        if (config.Has(NodeRoles.Api))
+        if (services.GetService<NodeCrontabs>() is { WhyNoLineRuns: not null })
+            log.LogWarning("dcron has started, but is not ready until its crontab has a valid line: {Address} (node {Node})", Address(cluster), config.Name);
+        else if (config.Has(NodeRoles.Api))
             log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", Address(cluster), config.Name, await JobsAsync(stoppingToken));
         else
             log.LogInformation("dcron is ready: {Address} (node {Node})", Address(cluster), config.Name);

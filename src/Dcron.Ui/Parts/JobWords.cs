@@ -33,6 +33,16 @@ internal static class JobWords
         job.Pause is { } pause && job.Fault is null ? Paused(pause)
         : JobFindings.Of(job, hindrance)?.Finding.Cause ?? hindrance?.Cause ?? (job.Recent.IsFlapping() ? Flapping(job) : "");
 
+    /// <summary>An alert outlasts the run that caused it, so this says what a failing job does now.</summary>
+    public static string Remark(JobView job, DateTimeOffset now) => job switch
+    {
+        { Runs: true } => $"running for {Times.Length(job.Open.Max(run => RunWords.Length(run, now)) ?? TimeSpan.Zero)}",
+        _ when job.Last.FirstOrDefault(last => last.Outcome != Outcome.Skipped) is { Outcome: Outcome.Cancelled } => "killed; listed until a run succeeds",
+        _ when job.Recent.IsFlapping() => "flapping",
+        { ConsecutiveFailures: > 1 and var count } => $"{count:N0} failures in a row",
+        _ => "",
+    };
+
     public static string Flapping(JobView job) => $"failed {job.Recent.Failures()} of its last {job.Recent.Count} runs";
 
     /// <summary>Without the hash of a watched line.</summary>

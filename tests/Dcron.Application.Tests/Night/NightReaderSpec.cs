@@ -40,6 +40,28 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
+    public async Task Tells_problems_that_have_recovered_from_current_ones()
+    {
+        night.Job("a", "0 1,2 * * *").Ended("a", Failed, "boom", hour: 1).Ended("a", Succeeded, hour: 2);
+        Assert.Equal("1 problem, since recovered", (await night.ReadAsync()).Verdict);
+
+        night.Job("b").Ended("b", Cancelled, reason: "killed");
+        var report = await night.ReadAsync();
+
+        Assert.Equal(("2 problems, 1 since recovered", false), (report.Verdict, report.IsQuiet));
+        Assert.Contains("`b` was killed.", report.Groups.Select(NightWords.Sentence));
+    }
+
+    [Fact]
+    public async Task Does_not_blame_one_run_for_the_skips_behind_another()
+    {
+        night.Job("a", "0 1-4 * * *").Ended("a", Succeeded, hour: 1).Ended("a", Succeeded, hour: 3);
+        foreach (var hour in new[] { 2, 4 }) night.Ended("a", Skipped, hour: hour, reason: StoredReason.Overlap(PastNight.Id("a", hour - 1)));
+
+        Assert.Equal("overlap: earlier runs were still running or queued", Assert.Single((await night.ReadAsync()).Groups).Cause);
+    }
+
+    [Fact]
     public async Task Says_why_the_history_does_not_cover_the_period()
     {
         night.Job("a").TrimmedThrough = PastNight.Midnight.AddHours(4);

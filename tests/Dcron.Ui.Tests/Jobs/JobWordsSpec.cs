@@ -26,6 +26,7 @@ public sealed class JobWordsSpec
             [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "overlap: a@1 was still open", Noon)]);
 
         Assert.Equal(kind, JobWords.Status(job).Kind);
+        Assert.Equal(last == Outcome.Cancelled ? "killed; listed until a run succeeds" : "", JobWords.Remark(job, Noon));
     }
 
     [Theory]
