@@ -10,13 +10,13 @@ usage: ./build.sh VERB [arguments]
 
   run [arguments]    build dcrond and dcron, and start one node on 127.0.0.1:8080 with its data in ./data; the arguments go to dcrond
   test [what]        run the quick tests, which need only the SDK. Or:
-                       all       analyzers and every test on the published build, with servers, browser, packages, chaos and a short benchmark
-                       release   the upgrades from older releases; run it before a release
+                       all       what CI runs: analyzers, and tests of the published build with servers, browser, packages and chaos
+                       release   whole simulations, older upgrades and long scenarios; run it before a release
                        vm        install the deb in a Debian guest, and test limits, restarts, an upgrade, a reboot and a power cut
                        platforms run a node of the arm64 build under qemu-user, and one of the musl build
                        cron      compare Dcron with Debian's cron and with cronie, and replace them by package and by archive
                        kubernetes  apply the manifests to a real API server with its controllers
-                       NAME...   every test of the projects whose name contains NAME, system tests included
+                       NAME...   the projects whose name contains NAME, system tests included
                      These install the Debian packages that they need, as root or with sudo.
   explore [seconds]  run the quick tests with new seeds, then each simulation and fuzzer for that long (300)
   chaos [options]    run a real cluster under faults for two minutes and check the guarantees (Linux); --help lists the options

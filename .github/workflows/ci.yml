@@ -40,6 +40,10 @@ jobs:
 
   # The tests need Debian 12's packages, and root's rights to create namespaces.
   all:
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [.ci/run, ./build.sh test release]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -53,4 +57,4 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - run: git config --global --add safe.directory "$PWD" && ${{ matrix.command }}

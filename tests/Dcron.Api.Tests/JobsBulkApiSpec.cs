@@ -197,7 +197,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task Exports_what_can_be_applied_again()
     {
-        for (var i = 0; i < 1203; i++) await Host.PutJobAsync($"job-{i}", Job($"job-{i}"));
+        await ApplyAsync(string.Join('\n', Enumerable.Range(0, 1203).Select(i => Job($"job-{i}"))));
 
         var answer = await Host.GetAsync("/api/jobs:export");
 

@@ -26,6 +26,7 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
         var start = new ProcessStartInfo(Program, Arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
         // Tests and their nodes live for seconds, so optimizing code a second time pays only for the hottest methods.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0x400";
         using var process = Process.Start(start)!;
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {

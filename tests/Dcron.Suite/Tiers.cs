@@ -28,7 +28,7 @@ internal sealed class Tiers(Report report)
     {
         if (!await report.StageAsync("Build", () => BuildAsync(QuickProjects))) return;
         await report.StageAsync("Quick tests", () => TwoAtATimeAsync(QuickProjects, NoSystemTests));
-        Console.WriteLine("Left out: system tests, and nine tenths of each simulation. Run them with: ./build.sh test all");
+        Console.WriteLine("Left out: system tests, and nine tenths of each simulation. For more, run: ./build.sh test all");
     }
 
     public async Task NamedAsync(string[] parts)
@@ -47,8 +47,10 @@ internal sealed class Tiers(Report report)
 
     public async Task ReleaseAsync()
     {
-        if (!await report.StageAsync("Build", () => BuildAsync([TestProject.System]), () => InstallAsync("System"))) return;
-        await report.StageAsync("Upgrades from older releases", () => InTurnAsync([TestProject.System], "-trait", "tier=release"));
+        Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
+        if (!await report.StageAsync("Build", () => BuildAsync([.. QuickProjects, TestProject.System]), () => InstallAsync("System"))) return;
+        await report.StageAsync("Quick tests with whole simulations", () => TwoAtATimeAsync(QuickProjects, NoSystemTests));
+        await report.StageAsync("Older upgrades and long scenarios", () => InTurnAsync([TestProject.System], "-trait", "tier=release"));
     }
 
     public async Task ExploreAsync(string seconds)
@@ -68,7 +70,7 @@ internal sealed class Tiers(Report report)
 
     public async Task AllAsync()
     {
-        Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
+        Environment.SetEnvironmentVariable("TEST_DEPTH", "ci");
         var installing = InstallAsync();
         var isPublished = await report.StageAsync("Build with analyzers", () => PrepareAsync(new Step("build", "dotnet", ["build", "Dcron.sln", .. AsShipped])))
             && await report.StageAsync("Publish", () => PublishAsync("src/Dcron.Node", "dcrond"), () => PublishAsync("src/Dcron.Cli", "dcron"));
@@ -87,7 +89,7 @@ internal sealed class Tiers(Report report)
             await BenchAsync("spread", "soak");
             await ChaosAsync();
         }));
-        await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], "-class-", Packages));
+        await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], ["-class-", Packages, .. NoReleaseTests]));
     }
 
     private Task<bool> PublishAsync(string project, string program) =>
@@ -102,7 +104,7 @@ internal sealed class Tiers(Report report)
     private async Task BenchAsync(params string[] scenarios) => report.Add(await Step.Of("bench", Benchmarks, [.. scenarios, "--short"]).CountAsync());
 
     private async Task ChaosAsync() => report.Add(OperatingSystem.IsLinux()
-        ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--seed", ChaosSeed).CountAsync()
+        ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--jobs", "100", "--seed", ChaosSeed).CountAsync()
         : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
 
     // With the options of "./build.sh run", so that neither compiles again what the other has.

@@ -3,8 +3,8 @@ using CsCheck;
 namespace Dcron.Testing;
 
 /// <summary>
-/// How much random input the tests use. By default, simulations and fuzzers run a tenth of their cases. <c>TEST_DEPTH=full</c> runs all
-/// of them, and <c>TEST_DEPTH=explore</c> also draws new seeds. Otherwise every run has the same input.
+/// How much random input the tests use. By default, simulations and fuzzers run a tenth of their cases. <c>TEST_DEPTH=ci</c> runs four
+/// tenths, <c>full</c> runs all, and <c>explore</c> also draws new seeds. Otherwise every run has the same input.
 /// </summary>
 public static class TestDepth
 {
@@ -13,7 +13,12 @@ public static class TestDepth
     public static bool IsExploring => Chosen == "explore";
 
     /// <summary>The share of a number of cases, or of a minimum that they must reach, that applies to this run.</summary>
-    public static int Share(int full) => Chosen is "full" or "explore" ? full : full / 10;
+    public static int Share(int full) => Chosen switch
+    {
+        "full" or "explore" => full,
+        "ci" => full * 4 / 10,
+        _ => full / 10,
+    };
 
     /// <summary>Call it before <c>Sample</c>. CsCheck's own <c>seed</c> parameter fixes only the first value.</summary>
     public static Gen<T> Seeded<T>(this Gen<T> values) => IsExploring ? values : new SeededGen<T>(values);

@@ -8,6 +8,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Dcron.SystemTests.Alerts;
 
 /// <summary>One bad night on three nodes, with the default grouping and rate limit, as the on-call engineer sees it.</summary>
+[Trait("tier", "release")]
 public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private const string OnCall = "oncall@example.org";

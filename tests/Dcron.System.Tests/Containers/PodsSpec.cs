@@ -7,6 +7,7 @@ using static Dcron.Fixtures.Deployment;
 namespace Dcron.SystemTests.Containers;
 
 /// <summary>The pods of the manifests as real processes, with a mock of Kubernetes and a collector. One story, since processes are dear.</summary>
+[Trait("tier", "release")]
 public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 {
     private const string First = "dcron-scheduler-0", Second = "dcron-scheduler-1", Worker = "dcron-executor-a", Secret = "hush-hush";

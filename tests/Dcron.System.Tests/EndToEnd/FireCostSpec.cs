@@ -10,6 +10,7 @@ namespace Dcron.SystemTests.EndToEnd;
 /// What a fire costs a real node on SQLite, in bytes, which unlike seconds are much the same on every machine. The bounds are generous: at this
 /// rate what a node does anyway weighs more than in <c>./build.sh bench</c>.
 /// </summary>
+[Trait("tier", "release")]
 public sealed class FireCostSpec
 {
     private const int WarmUpRounds = 5, MeasuredRounds = 5;

@@ -8,6 +8,7 @@ namespace Dcron.SystemTests.Network;
 
 /// <summary>Real processes: a scheduler, a member that executes and serves the API, and a linked executor. One scenario, because starts are slow.</summary>
 [Collection(ClustersCollection.Name)]
+[Trait("tier", "release")]
 public sealed class LargeJobsSpec : IAsyncDisposable
 {
     private const int Seed = 1;

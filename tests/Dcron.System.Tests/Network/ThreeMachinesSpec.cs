@@ -6,6 +6,7 @@ using Dcron.SystemTests.EndToEnd;
 namespace Dcron.SystemTests.Network;
 
 /// <summary>Three machines that have a network in common and nothing else, made a cluster by init, invite and join, with the etcd that dcrond runs.</summary>
+[Trait("tier", "release")]
 public sealed class ThreeMachinesSpec : IAsyncDisposable
 {
     private const string Rejection = "Rejected (node|a (message|link|connection) from) | was rejected";

@@ -27,7 +27,7 @@ public sealed class EveryPageSpec(UiCluster ui)
         await page.UntilSaysAsync(address is "" or "jobs" or "jobs/orders-extract" ? "code 2" : "Dcron");
         await page.AssertFocusIsSeenAsync();
         await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
-        await page.AssertEveryLookAsync(name);
+        await page.AssertEveryLookAsync(name, isMainPage: true);
         await page.AssertKeysReachAllAsync();
     }
 

@@ -10,6 +10,8 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     [
         "--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run",
         "--process-per-site",
+        // A page lives for seconds, so optimizing its scripts costs more than it saves.
+        "--js-flags=--max-lazy --no-opt --no-maglev",
     ];
 
     // The first draws the same pages without a window around each.

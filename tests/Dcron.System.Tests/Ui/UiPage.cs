@@ -162,19 +162,20 @@ public sealed class UiPage : IAsyncDisposable
     /// Takes pictures of the page as it is now, light and dark, on a desk and on a phone, and asserts that all can use it: axe finds nothing, the
     /// focus is seen, and nothing scrolls sideways, not at a zoom of 200 % either.
     /// </summary>
-    public async Task AssertEveryLookAsync(string name)
+    /// <param name="isMainPage">Otherwise CI runs axe only in the light theme on a desktop, because each run takes a second.</param>
+    public async Task AssertEveryLookAsync(string name, bool isMainPage = false)
     {
+        var checksDark = isMainPage || TakesScreenshots;
         foreach (var (width, dark) in new[] { (390, false), (390, true), (720, true), (1440, true), (1440, false) })
         {
             // The theme does not change the layout, so the other two combinations are only for screenshots.
-            var isChecked = (width, dark) is (390, true) or (1440, false);
-            if (!isChecked && width != 720 && !TakesScreenshots) continue;
+            if ((width, dark) is (390, false) or (1440, true) && !TakesScreenshots) continue;
             await Page.SetViewportSizeAsync(width, width == 720 ? 450 : 900);
-            await UseThemeAsync(dark);
+            await UseThemeAsync(dark && checksDark);
             if (width != 720) await ShootAsync($"{name}-{width}-{(dark ? "dark" : "light")}", fullPage: true);
             var beyond = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
             Assert.True(beyond <= 0, $"{Page.Url} is {beyond} px wider than a window of {width}.");
-            if (isChecked) await AssertAccessibleAsync();
+            if ((width, dark) is (1440, false) || ((width, dark) is (390, true) && checksDark)) await AssertAccessibleAsync();
         }
 
         await AssertFocusIsSeenAsync();

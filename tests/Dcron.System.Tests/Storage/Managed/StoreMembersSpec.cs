@@ -4,6 +4,7 @@ using Dcron.Storage.Managed;
 namespace Dcron.SystemTests.Storage.Managed;
 
 /// <summary>Several nodes, each with a real etcd.</summary>
+[Trait("tier", "release")]
 public sealed class StoreMembersSpec
 {
     [Fact]
