@@ -69,8 +69,9 @@ runs_the_examples() {
 passes() {
   local program=tests/$1/bin/Release/net10.0/$1 results=$work/$1.xml failures keyless
   add_apphost "$program.dll"
-  # ApiFuzzSpec reaches routes that create a key, and sees only their status 500. DaylightSavingSpec asks the system for IANA zones, which needs ICU.
-  timeout --kill-after 5 400 wine "$program.exe" -noLogo -noColor -trait- tier=system -class- '*.ApiFuzzSpec' -class- '*.DaylightSavingSpec' \
+  # The excluded specs need a key too, but see only a status 500, or hang in Wine's exception handling.
+  timeout --kill-after 5 400 wine "$program.exe" -noLogo -noColor -longRunning 30 -trait- tier=system \
+    -class- '*.ApiFuzzSpec' -class- '*.ApiExamplesSpec' -class- '*.RecordedApiSpec' -class- 'Dcron.Core.Tests.Trust.*' \
     -xml "Z:$results" </dev/null 2>&1 | cat
   [[ -s $results ]] || return
   failures=$(grep -o '<failure ' "$results" | wc -l)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Application.Dkron;
 using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Tests.Dkron;
 
@@ -94,7 +95,7 @@ public sealed class DkronTermsSpec
     {
         var time = new DateTimeOffset(2026, 7, 1, 10, 0, 0, TimeSpan.Zero);
 
-        Assert.Equal("2026-07-01T12:00:00+02:00", GoTime.Format(time, TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin")));
+        Assert.Equal("2026-07-01T12:00:00+02:00", GoTime.Format(time, TimeZones.Find("Europe/Berlin")!));
         Assert.Equal("2026-07-01T10:00:00Z", GoTime.Format(time, TimeZoneInfo.Utc));
     }
 

@@ -28,13 +28,14 @@ public sealed class MovedDueTimesSpec
     [Fact]
     public void Are_those_of_the_schedule_each_moved_by_itself()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         Gen.Select(Text, Zone, Calendar, Day, Gen.Int[0, 86_399]).Seeded().Sample((text, zone, calendar, day, second) =>
         {
             var job = Sample.Job(text, zone) with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] };
             var bound = job.Bind(CalendarCatalogue.Of(1, [calendar]));
             var after = new DateTimeOffset(day.ToDateTime(default), TimeSpan.Zero).AddSeconds(second);
 
-            var expected = Moved(job.Schedule, TimeZoneInfo.FindSystemTimeZoneById(zone), calendar, after.AddDays(-40), after.AddDays(20))
+            var expected = Moved(job.Schedule, TimeZones.Find(zone)!, calendar, after.AddDays(-40), after.AddDays(20))
                 .Where(d => d > after && d <= after.AddDays(10)).Order().Distinct().Take(60);
             var actual = DueTimes.Between(bound, after, after.AddDays(10)).Take(60);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
@@ -34,7 +35,7 @@ internal sealed record ClockChange(string ZoneId, DateTime At, TimeSpan Before, 
         Of("UTC", "2025-10-26T01:00:00Z", "00:00", "00:00", "no change"),
     ];
 
-    public TimeZoneInfo Zone => TimeZoneInfo.FindSystemTimeZoneById(ZoneId);
+    public TimeZoneInfo Zone => TimeZones.Find(ZoneId)!;
 
     public override string ToString() => $"{ZoneId} {At:yyyy-MM-dd'T'HH:mm:ss'Z'}";
 

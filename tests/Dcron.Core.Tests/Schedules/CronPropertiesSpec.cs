@@ -15,7 +15,9 @@ public sealed class CronPropertiesSpec
     private static readonly Gen<int> Start = Gen.Int[-1440, 60];
 
     [Fact]
-    public void Next_agrees_with_brute_force_over_every_change_of_clocks() =>
+    public void Next_agrees_with_brute_force_over_every_change_of_clocks()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         Gen.Select(CronSample.Any, Change, Start).Seeded().Sample(
             (sample, change, start) =>
             {
@@ -26,6 +28,7 @@ public sealed class CronPropertiesSpec
                 else Assert.Equal(expected, Chain(schedule!, after, until));
             },
             iter: 500);
+    }
 
     [Fact]
     public void Next_strictly_increases_in_whole_seconds_of_utc() =>
@@ -65,7 +68,7 @@ public sealed class CronPropertiesSpec
     [InlineData("Australia/Lord_Howe")]
     public void The_rule_is_that_of_Cronos_where_its_zone_arithmetic_holds(string zoneId)
     {
-        var zone = TimeZoneInfo.FindSystemTimeZoneById(zoneId);
+        var zone = TimeZones.Find(zoneId)!;
         Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)]).Seeded().Sample(
             (sample, from) =>
             {

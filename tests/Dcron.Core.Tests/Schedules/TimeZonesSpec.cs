@@ -24,6 +24,7 @@ public sealed class TimeZonesSpec
     [InlineData("Antarctica/Troll")]
     public void Has_the_rules_of_the_system(string id)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         var (carried, system) = (TimeZones.CarriedOffsetsOf(id)!, TimeZones.SystemOffsetsOf(id)!);
         for (var hour = 0; hour < 10 * 366 * 24; hour++)
         {

@@ -51,7 +51,7 @@ public sealed class NodeConfigSpec : IDisposable
         Assert.Equal(["scheduler", "executor", "api", "name:a", "tag:dc=eu"], akka.GetStringList("akka.cluster.roles").Where(r => !r.StartsWith("setting:", StringComparison.Ordinal)));
         Assert.Equal("warning", akka.GetString("akka.loglevel"));
         Assert.Equal($"Data Source={Path.GetFullPath("/d/journal.db")}", akka.GetString("akka.persistence.journal.sql.connection-string"));
-        Assert.Equal("Data Source=/d/journal.db", akka.GetString("akka.persistence.snapshot-store.sql.connection-string"));
+        Assert.Equal($"Data Source={Path.GetFullPath("/d/journal.db")}", akka.GetString("akka.persistence.snapshot-store.sql.connection-string"));
         Assert.Equal("SQLite.MS", akka.GetString("akka.persistence.snapshot-store.sql.provider-name"));
         Assert.Equal(TimeSpan.FromSeconds(30), akka.GetTimeSpan("dcron.node.drain-timeout"));
     }

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
@@ -306,7 +307,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.Null(machine.Start().Lines[0].Job.Schedule.TimeZone);
         machine.AssertProblem("crontabs use UTC");
 
-        machine.Clock.SetLocalTimeZone(TimeZoneInfo.FindSystemTimeZoneById("Europe/London"));
+        machine.Clock.SetLocalTimeZone(TimeZones.Find("Europe/London")!);
 
         Assert.True(machine.Scan() is { Lines: [{ Job.Schedule.TimeZone: "Europe/London" }], Problems: [] });
     }
