@@ -35,12 +35,20 @@ internal sealed class ReadyNotice(
         systemd.Notify(ServiceState.Ready);
         services.GetRequiredService<Readiness>().IsReady = true;
         await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
-        if (services.GetService<NodeCrontabs>() is { WhyNoLineRuns: not null })
-            log.LogWarning("dcron has started, but is not ready until its crontab has a valid line: {Address} (node {Node})", Address(cluster), config.Name);
-        else if (config.Has(NodeRoles.Api))
+        await WaitForValidLineAsync(stoppingToken);
+        if (config.Has(NodeRoles.Api))
             log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", Address(cluster), config.Name, await JobsAsync(stoppingToken));
         else
             log.LogInformation("dcron is ready: {Address} (node {Node})", Address(cluster), config.Name);
+    }
+
+    // The probes fail until then, and the log must not contradict them.
+    private async Task WaitForValidLineAsync(CancellationToken cancel)
+    {
+        if (services.GetService<NodeCrontabs>() is not { WhyNoLineRuns: not null } crontabs) return;
+        log.LogWarning("dcron has started, but is not ready until its crontab has a valid line");
+        var clock = services.GetRequiredService<TimeProvider>();
+        while (crontabs.WhyNoLineRuns is not null) await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
     }
 
     // A node that joins again is the same service to systemd, which would end one that says that it stops.

@@ -33,7 +33,7 @@ public sealed class ImageSpec
         var crontab = Path.Combine(container.App, "crontab");
         await File.WriteAllTextAsync(crontab, "not a crontab\n");
         var node = await container.StartAsync("--crontab", "/app/crontab");
-        await node.SaysAsync("dcron is ready");
+        await node.SaysAsync("is not ready until its crontab has a valid line");
         Assert.Equal(1, (await container.Exec(health).RunAsync()).ExitCode);
 
         await File.WriteAllTextAsync(crontab, """
@@ -43,6 +43,7 @@ public sealed class ImageSpec
             """);
         await node.SaysAsync("user 10001 under dcrond");
         await node.SaysAsync("Read-only file system");
+        await node.SaysAsync("dcron is ready");
         await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
 
         // Process 1 inherits the orphan. A zombie would keep its entry in /proc.
