@@ -9,7 +9,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Reads <c>dcron.auth.oidc</c> and <c>dcron.auth.certificates</c>, and adds what is wrong to the problems.</summary>
+/// <summary>Reads and validates <c>dcron.auth.oidc</c> and <c>dcron.auth.certificates</c>.</summary>
 internal sealed class SignInSettingsReader(SettingsReader keys)
 {
     private const string Oidc = "dcron.auth.oidc.";
@@ -24,11 +24,11 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
     private static readonly Expected Serials =
         new("hexadecimal serial numbers", "[\"5F:3A:09\"]", text => ClientCertificateSettings.Serial(text).All(char.IsAsciiHexDigit));
 
-    /// <param name="asked">Whether this node asks callers who they are.</param>
-    /// <param name="https">Whether it serves HTTPS itself.</param>
+    /// <param name="asked">Whether this node requires authentication.</param>
+    /// <param name="https">Whether this node serves HTTPS itself.</param>
     public SignInSettings Read(bool asked, bool https)
     {
-        // Whoever has set these believes that the node is closed.
+        // An operator who sets these keys expects the node to require authentication.
         foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !asked && keys.IsSet(key)))
             keys.Complain(key, "is set, but authentication is disabled on this node; set dcron.auth.mode = required, or remove this setting");
         if (keys.IsSet(AuthorityKey) && !https)
@@ -93,7 +93,7 @@ internal sealed class SignInSettingsReader(SettingsReader keys)
         }
     }
 
-    /// <summary>Null: the way that they are for is not set up.</summary>
+    /// <summary>Returns null if the sign-in method that these roles belong to is not configured.</summary>
     private RoleMap? Roles(string key, string wayKey)
     {
         var lines = keys.Entries(key).ToList();

@@ -6,10 +6,7 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Fills in where the stores are, from dcron.data-dir or dcron.postgresql.connection-string, so that a person names a folder or a
-/// server once and not for each of journal, snapshots and history.
-/// </summary>
+/// <summary>Derives the locations of the journal, snapshots and history from <c>dcron.data-dir</c> or <c>dcron.postgresql.connection-string</c>, so that the operator configures the directory or server only once.</summary>
 internal sealed class StoreSettings(SettingsReader keys, string dataDir, ImmutableArray<string> roles)
 {
     private const string JournalSection = "akka.persistence.journal.sql";
@@ -25,7 +22,7 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
     private static readonly Expected SqlMaxSize = new(
         $"1MiB to {MostHistory >> 30}GiB, or 0B for no limit", "10GiB", text => Quantity.Bytes(text) is 0 or (>= LeastHistory and <= MostHistory));
 
-    // Only these nodes open the stores; an executor or an API node needs no access to them.
+    // Only scheduler nodes open the stores. Executors and API nodes need no access.
     private readonly bool needed = roles.Contains(NodeRoles.Scheduler);
 
     private ManagedEtcdSettings? managed;
@@ -36,7 +33,7 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
 
     private bool HistoryInEtcd => keys.Text($"{HistorySection}.store") is "etcd" || (keys.Text($"{HistorySection}.store") is "auto" && JournalInEtcd);
 
-    /// <summary>Null: it is in etcd.</summary>
+    /// <summary>Returns null if the journal is in etcd.</summary>
     public SqlStore? Journal()
     {
         if (needed) managed = ManagedEtcdReader.Read(keys, dataDir);
@@ -50,8 +47,8 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         return store;
     }
 
-    // Its own file: SQLite has one writer a file, and history must not make the journal wait.
-    /// <summary>Null: it is in etcd.</summary>
+    // History has its own file because SQLite allows one writer per file, and history must not block the journal.
+    /// <summary>Returns null if the history is in etcd.</summary>
     public SqlStore? History()
     {
         if (HistoryInEtcd) return null;
@@ -63,12 +60,12 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         return store with { HistoryMaxBytes = Quantity.Bytes(keys.Checked(SqlMaxSizeKey, SqlMaxSize, "0B")) ?? 0 };
     }
 
-    /// <summary>Null: nothing is in etcd.</summary>
+    /// <summary>Returns null if no store is in etcd.</summary>
     public EtcdStore? Etcd()
     {
         if (!JournalInEtcd && !HistoryInEtcd) return null;
 
-        // As etcd.conf has it, which need not be there for the history alone: etcd would keep all that was ever trimmed.
+        // Same default as etcd.conf, which may be absent if only the history is in etcd. Without compaction, etcd keeps all trimmed data.
         if (keys.Settings.Find(CompactionKey) is null) keys.Settings.Set(CompactionKey, "5m", "derived");
         try
         {
@@ -92,7 +89,7 @@ internal sealed class StoreSettings(SettingsReader keys, string dataDir, Immutab
         var store = new SqlStore(provider, "");
         if (!store.IsSqlite && !store.IsPostgreSql)
         {
-            // Said once, of the key that names it, and not of those that follow it.
+            // Report only the key that sets the provider, not the keys that inherit it.
             if (provider != defaultProvider) keys.Wrong($"{section}.{providerKey}", "SQLite.MS, or PostgreSQL with its version", "PostgreSQL.13");
             return store;
         }

@@ -5,11 +5,11 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Where one signal goes.</summary>
-/// <param name="Variables">For the OpenTelemetry library, with what is set for this signal in place of what is set for all.</param>
+/// <summary>The export destination of one signal (traces, metrics or logs).</summary>
+/// <param name="Variables">Variables for the OpenTelemetry library, with signal-specific values overriding the general ones.</param>
 internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, ImmutableDictionary<string, string?> Variables);
 
-/// <summary>What is exported by OTLP: <c>dcron.telemetry</c> over the standard OTEL_ variables. A signal that is null is not.</summary>
+/// <summary>OTLP export settings. <c>dcron.telemetry</c> overrides the standard OTEL_ variables. A null signal is not exported.</summary>
 internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics, OtlpTarget? Logs, double SampleRatio)
 {
     public const string HeadersKey = "dcron.telemetry.headers";
@@ -27,7 +27,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
     public static readonly Expected Ratio = new("a number from 0 to 1", "0.1", text =>
         text is "" || (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio) && ratio is >= 0 and <= 1));
 
-    /// <summary>Null: nothing is exported. A wrong variable only warns: it may be there for the jobs, or for all programs of the machine.</summary>
+    /// <summary>Returns null if nothing is exported. An invalid variable only causes a warning, because it may be meant for jobs or other programs.</summary>
     public static TelemetrySettings? Read(SettingsReader keys, IDictionary environment, List<string> warnings)
     {
         Dictionary<string, string?> variables = [];
@@ -59,7 +59,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 
             string VariableOf(string option) => variables.ContainsKey(own + option) ? own + option : Otlp + option;
 
-            // The headers of the variables are the credentials for their collector, and for no other.
+            // Headers from the environment are credentials for the environment's collector. Never send them to another.
             string? Option(string option) => Setting(option.ToLowerInvariant())
                 ?? (option == "HEADERS" && IsElsewhere() ? null : variables.GetValueOrDefault(VariableOf(option)));
 
@@ -75,7 +75,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 
         public double SampleRatio()
         {
-            // An execution has no parent to go by.
+            // An execution has no parent span, so parent-based sampling does not apply.
             var text = Setting("sample-ratio") ?? Word("OTEL_TRACES_SAMPLER")?.Replace("parentbased_", "", StringComparison.Ordinal) switch
             {
                 null or "always_on" => "1",

@@ -21,12 +21,12 @@ internal sealed class TrustSettings(SettingsReader keys)
 
     private static readonly Expected Host = new("the host name or IP address of a single machine", "host1", NodeAddress.IsHost);
 
-    /// <summary>The node is to have a certificate, whether or not that can be read.</summary>
+    /// <summary>Whether the node is configured with a certificate, even an unreadable one.</summary>
     public static bool IsOn(Settings settings) => settings.Find(ClusterKey)?.Text?.Length > 0 || settings.Find(CertificateKey)?.Text?.Length > 0;
 
     public static IEnumerable<string> SeedsOf(ClusterTrust cluster) => cluster.Schedulers().Select(node => $"akka.tcp://dcron@{node.Remoting}");
 
-    /// <summary>Also sets what follows from them: the node's name, and seeds. Null: the node is open, or there is a problem.</summary>
+    /// <summary>Opens the trust files and derives the node name and seeds from them. Returns null if the node has no certificate, or on an error.</summary>
     public TrustFiles? Open()
     {
         var (own, issued) = (FilesOf("dcron.trust"), keys.IsSet(ClusterKey));
@@ -51,7 +51,7 @@ internal sealed class TrustSettings(SettingsReader keys)
         }
     }
 
-    /// <summary>Null: none are named.</summary>
+    /// <summary>Returns null if no HTTPS certificate is configured.</summary>
     public CertificateFiles? Https()
     {
         var files = FilesOf("dcron.http.tls");
@@ -103,7 +103,7 @@ internal sealed class TrustSettings(SettingsReader keys)
         var roles = keys.List(RolesKey);
         if (roles.Intersect(NodeRoles.All).Except(identity.Roles).FirstOrDefault() is { } beyond)
             keys.Complain(RolesKey, $"includes {beyond}, which the node's certificate does not allow", $"[{string.Join(", ", identity.Roles)}]");
-        // The scheduler nodes of the day on which it joined may all be gone.
+        // The scheduler nodes that existed when this node joined may all have been replaced.
         if (cluster.HasAuthority() && !identity.Has(NodeRoles.Scheduler))
             keys.Settings.Set(new Setting(NodeAddress.SeedsKey, null, [.. SeedsOf(cluster).Union(keys.List(NodeAddress.SeedsKey))], "derived"));
     }

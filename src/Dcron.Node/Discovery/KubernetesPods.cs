@@ -6,14 +6,14 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Discovery;
 
-/// <summary>Asks the Kubernetes API for the pods of the scheduler nodes. Only this class names the library, so that no other node loads it.</summary>
+/// <summary>Lists scheduler pods through the Kubernetes API. Only this class references the library, so that nodes without discovery never load it.</summary>
 internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discovery, Lookup lookup) : IAsyncDisposable
 {
     public const string SelectorKey = $"{Section}.selector";
 
     private const string Section = "dcron.cluster.kubernetes";
 
-    // The library wants an actor system, and what kind the node's is to be depends on the answer.
+    // The library needs an actor system, but the type of the node's own system depends on the discovery result.
     private const string Idle = """
         akka { loglevel = OFF, stdout-loglevel = OFF, loggers = [], scheduler.tick-duration = 500ms, coordinated-shutdown.run-by-clr-shutdown-hook = off }
         """;
@@ -54,8 +54,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
         string FileOf(string name) => HoconPath.QuoteText(Path.Combine(account, name));
     }
 
-    /// <summary>Those that run, each as host:port.</summary>
-    /// <exception cref="IOException">Says why there are none.</exception>
+    /// <summary>Returns the running pods as host:port.</summary>
+    /// <exception cref="IOException">No pod was found. The message gives the reason.</exception>
     public async Task<IReadOnlyList<string>> ListAsync()
     {
         try

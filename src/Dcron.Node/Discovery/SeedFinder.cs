@@ -7,11 +7,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Discovery;
 
-/// <summary>
-/// The seeds of a node that has no store to find the scheduler nodes by. It looks only while somebody asks, which a node in its cluster does not. What it
-/// finds is only ever joined: whatever the answer, no cluster begins by it.
-/// </summary>
-/// <param name="list">Where scheduler nodes are now, each as host:port; else an <see cref="IOException"/> that says why none is known.</param>
+/// <summary>Discovers seeds for a node that has no store in which to look up the scheduler nodes. It polls only on demand, so it is idle once the node has joined. Discovered seeds are only joined and never bootstrap a new cluster.</summary>
+/// <param name="list">Lists the current scheduler nodes as host:port, or throws an <see cref="IOException"/> with the reason.</param>
 internal sealed class SeedFinder(
     ImmutableArray<string> configured, NodeTrust? trust, Func<Task<IReadOnlyList<string>>> list, ILogger log, TimeProvider clock)
 {
@@ -25,7 +22,7 @@ internal sealed class SeedFinder(
     private ImmutableArray<string> answering = [];
     private (string? Why, long At) warned;
 
-    /// <summary>The last that were found, at once; has them looked for again. For any thread.</summary>
+    /// <summary>Returns the last discovered seeds without waiting, and starts a refresh. Thread-safe.</summary>
     public ImmutableArray<string> Latest()
     {
         lock (gate)
@@ -35,10 +32,7 @@ internal sealed class SeedFinder(
         }
     }
 
-    /// <summary>
-    /// Those of <see cref="Latest"/> that a member may dial. A pod that does not answer yet may turn out to have another address, and an Akka node that
-    /// is dialed by two addresses reads only the later connection. If that is the wrong one, the member never joins.
-    /// </summary>
+    /// <summary>The seeds from <see cref="Latest"/> that a member may dial. A pod that has not answered yet may advertise a different address. An Akka node that is dialed under two addresses reads only the later connection, and if that is the wrong one, the member never joins.</summary>
     public ImmutableArray<string> Joinable()
     {
         lock (gate)
@@ -48,19 +42,19 @@ internal sealed class SeedFinder(
         }
     }
 
-    /// <summary>Until there is somebody to ask, however long that takes.</summary>
+    /// <summary>Waits, without a timeout, until at least one seed is known.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
         while (Latest().IsEmpty && configured.IsEmpty) await Task.Delay(AskEvery, clock, stop);
     }
 
-    /// <summary>Has a member ask the latest seeds, until one has let it in.</summary>
+    /// <summary>Keeps joining through the latest seeds until this node is a member.</summary>
     public async Task JoinAsync(Cluster cluster)
     {
         List<Address> asked = [];
         while (!cluster.IsTerminated && cluster.State.Members.IsEmpty)
         {
-            // Akka begins a cluster where a node is the first of its own seeds.
+            // Akka bootstraps a new cluster if a node is its own first seed, so exclude this node.
             var seeds = configured.Union(Joinable()).Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
                 .Where(address => address != cluster.SelfAddress).ToList();
             if (seeds.Count > 0 && !seeds.SequenceEqual(asked)) cluster.JoinSeedNodes(asked = seeds);

@@ -11,11 +11,11 @@ internal abstract record ValuePart
 {
     public sealed record Text(string Value) : ValuePart;
 
-    /// <summary>Unquoted white space, which counts only between texts.</summary>
+    /// <summary>Unquoted white space, which is significant only between text parts.</summary>
     public sealed record Space(string Value) : ValuePart;
 
     public sealed record List(ImmutableArray<ImmutableArray<ValuePart>> Entries) : ValuePart;
 
-    /// <param name="Section">Where the file that contains it is included. The path is looked up there first.</param>
+    /// <param name="Section">The section into which the containing file is included. The path is looked up there first.</param>
     public sealed record Substitution(string Path, string Section, bool IsOptional) : ValuePart;
 }

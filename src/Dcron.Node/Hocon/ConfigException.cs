@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>The configuration cannot be used: everything that is wrong with it, each with its key or position.</summary>
+/// <summary>The configuration is invalid. Lists every problem with its key or position.</summary>
 internal sealed class ConfigException : Exception
 {
     public ConfigException(string field, string message) : this([new Problem(field, message)])

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>What a key takes: how to say so, and whether a text is that.</summary>
-/// <param name="What">Completes "expected ...".</param>
+/// <summary>The valid values of a setting: a description, an example and a validator.</summary>
+/// <param name="What">The description that follows "expected" in an error message.</param>
 internal sealed record Expected(string What, string Example, Func<string, bool> Accepts)
 {
     public static readonly Expected Text = new("a string", "\"abc\"", _ => true);
@@ -14,7 +14,7 @@ internal sealed record Expected(string What, string Example, Func<string, bool> 
     public static readonly Expected WholeNumber = Between(int.MinValue, int.MaxValue) with { What = "a whole number", Example = "8" };
     public static readonly Expected Port = Between(0, 65535) with { What = "a port from 0 to 65535 (0 picks a free port)", Example = "8080" };
 
-    /// <summary>Errors about a file name it, so a key or certificate that was pasted in place of its path must not get that far.</summary>
+    /// <summary>Error messages quote the path, so this rejects a key or certificate that was pasted in its place.</summary>
     public static readonly Expected FilePath = new(
         "the path of a file or directory", "/etc/dcron/file", t => !t.Any(char.IsControl) && !t.Contains("-----BEGIN", StringComparison.Ordinal));
 
@@ -30,7 +30,7 @@ internal sealed record Expected(string What, string Example, Func<string, bool> 
 
     public static Expected OneOf(params string[] words) => new("one of " + string.Join(", ", words), words[0], words.Contains);
 
-    /// <summary>As a reference.conf implies it by the default it gives.</summary>
+    /// <summary>Infers the expected type from a default value in reference.conf.</summary>
     public static Expected From(Setting reference) =>
         reference.List is not null ? List
         : reference.Text is not { } text ? Text

@@ -9,7 +9,7 @@ internal sealed class HoconFile
 
     private const int DeepestInclude = 20;
 
-    // Each file counts at least this much, which limits their number too.
+    // Each file counts as at least this size, which also limits the number of files.
     private const int LeastBytes = 4096;
 
     private readonly List<Assignment> assignments = [];
@@ -18,7 +18,7 @@ internal sealed class HoconFile
     /// <summary>The directory of the configuration files that come with the program.</summary>
     public static string ShippedFolder => Path.Combine(AppContext.BaseDirectory, "hocon");
 
-    /// <param name="below">What its substitutions can refer to besides the file itself.</param>
+    /// <param name="below">Lower configuration layers that the file's substitutions can refer to.</param>
     /// <exception cref="ConfigException">The file is missing or invalid.</exception>
     public static IReadOnlyList<Setting> Load(string file, Settings? below = null)
     {
@@ -32,7 +32,7 @@ internal sealed class HoconFile
     public static IReadOnlyList<Setting> Read(string text, string origin) =>
         new HoconFile().Resolve(FileText.WithLineFeeds(text), origin, Environment.CurrentDirectory, below: null);
 
-    // No shell has expanded the '~' in a file, so a directory of that name would be created.
+    // No shell expands '~' in a configuration file. Unexpanded, it would create a directory named '~'.
     public static string FullPath(string path)
     {
         var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);

@@ -2,10 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Parses one HOCON text into assignments, in a single pass. Akka's parser is not used for what people write: ordinary typos make it loop or
-/// overflow the stack, it ignores unmatched brackets, and its errors quote the text.
-/// </summary>
+/// <summary>Parses one HOCON text into assignments in a single pass. Akka's parser is unsuitable for user input: ordinary typos make it loop or overflow the stack, it ignores unmatched brackets, and its errors quote the text.</summary>
 /// <param name="section">Where the text is included; empty for the root.</param>
 /// <param name="include">Parses an included file. It gets the file's name, the section and the position of the statement.</param>
 internal sealed class HoconParser(HoconScanner scanner, string section, List<Assignment> assignments, Action<string, string, string> include)
@@ -17,7 +14,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
     private const string NeedsQuotes = "the value has a character that needs double quotes, such as : = @ * ! ? & $ or \\. "
         + "Quote the value, and separate settings by a comma or a new line";
 
-    /// <exception cref="ConfigException">With the first error and its position.</exception>
+    /// <exception cref="ConfigException">The first syntax error, with its position.</exception>
     public void Parse()
     {
         scanner.SkipBlank();

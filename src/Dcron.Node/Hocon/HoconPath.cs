@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Paths of settings, such as <c>akka.actor.serializers."a.b"</c>: segments parted by dots, in quotes where they hold anything else than letters, digits, <c>_</c> and <c>-</c>.</summary>
+/// <summary>Setting paths such as <c>akka.actor.serializers."a.b"</c>. Dots separate the segments. A segment is quoted if it has characters other than letters, digits, <c>_</c> and <c>-</c>.</summary>
 internal static class HoconPath
 {
     public const string TooLong = "a key may have at most 32 parts and 1024 characters";
@@ -12,7 +12,7 @@ internal static class HoconPath
 
     public static string Join(string section, string path) => section.Length == 0 ? path : $"{section}.{path}";
 
-    /// <summary>For an unknown key, which may be a misplaced credential: the path up to its first unusual character.</summary>
+    /// <summary>Truncates a path at its first unusual character, because an unknown key may be a misplaced credential.</summary>
     public static string Shorten(string path)
     {
         var plain = string.Concat(path.TakeWhile(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or '"'));

@@ -11,7 +11,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
 {
     private const int MaxDepth = 32;
 
-    // Characters copied and assignments searched. A few lines that each double a value would otherwise fill the memory.
+    // Limits the characters copied and assignments searched. Otherwise a few lines that each double a value would exhaust memory.
     private const int MaxWork = 8_000_000;
 
     private readonly Dictionary<int, List<Setting>> resolved = [];
@@ -47,7 +47,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         if (values.Exists(value => value.Path != own.Path || value.IsEmptySection)) throw Error(index, "a section cannot be combined with a value");
         if (values.TrueForAll(value => value.List is null))
         {
-            // Akka reads these settings again, and treats even quoted text in this way.
+            // Akka parses these settings again, and it trims even quoted text and reads "null" as null.
             var text = string.Concat(pieces.Select(piece => piece.Value.Text)).Trim();
             return [own with { Text = text == "null" || values.TrueForAll(value => value.Text is null) ? null : text }];
         }
@@ -70,7 +70,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
             ? value.Text ?? "null"
             : throw Error(index, "a list entry must be a string. To extend a list, write ${KEY} [ENTRY]");
 
-    /// <summary>What the substitution names, moved to the path of the assignment.</summary>
+    /// <summary>Returns the referenced settings, relocated to the assignment's path.</summary>
     private List<Setting> Substitute(int index, ValuePart.Substitution substitution)
     {
         var own = Blank(index);

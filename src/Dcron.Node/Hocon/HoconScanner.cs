@@ -21,14 +21,14 @@ internal sealed class HoconScanner(string text, string file)
 
     public bool IsAtEnd => at >= text.Length;
 
-    /// <summary>The key that an error names. Empty: none.</summary>
+    /// <summary>The key to name in error messages, or empty for none.</summary>
     public string Key { get; set; } = "";
 
     public bool SeesComment => Sees("#") || Sees("//");
 
     public bool Sees(string token) => text.AsSpan(at).StartsWith(token, StringComparison.Ordinal);
 
-    /// <summary>Whether <paramref name="word"/> is here, and white space or a quote follows it. Returns the next character after that space.</summary>
+    /// <summary>If <paramref name="word"/> is next and is followed by white space or a quote, returns the first non-space character after it. Otherwise null.</summary>
     public char? AfterWord(string word) =>
         Sees(word) && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest && rest.TrimStart() is [var next, ..] ? next : null;
 

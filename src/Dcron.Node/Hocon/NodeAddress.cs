@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Where others reach a node. A host is a name or an IP address, without brackets.</summary>
+/// <summary>Helpers for a node's advertised address. A host is a name or an IP address, without brackets.</summary>
 internal static class NodeAddress
 {
     public const string Remoting = "akka.remote.dot-netty.tcp";
@@ -15,7 +15,7 @@ internal static class NodeAddress
 
     public static string Of(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
-    /// <summary>Whether it names one machine, in a way that a certificate can.</summary>
+    /// <summary>Whether the text identifies a single machine in a form that a certificate can contain.</summary>
     public static bool IsHost(string? text) =>
         text is { Length: > 0 and <= 253 } && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':')
         && (IPAddress.TryParse(text, out var address)
@@ -24,7 +24,7 @@ internal static class NodeAddress
 
     public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
-    /// <summary>Null: the text is not host:port.</summary>
+    /// <summary>Returns null if the text is not host:port.</summary>
     public static DnsEndPoint? Parse(string text) =>
         text.LastIndexOf(':') is > 0 and var colon && text[..colon].Trim('[', ']') is var host && IsHost(host)
         && ushort.TryParse(text[(colon + 1)..], out var port) && port > 0 && Of(host, port) == text

@@ -1,8 +1,8 @@
 namespace Dcron.Node.Hocon;
 
-/// <summary>Defaults that code has to know as well as hocon/dcron.conf.</summary>
+/// <summary>Defaults that are duplicated from hocon/dcron.conf.</summary>
 internal static class NodeDefaults
 {
-    /// <summary>A node that listens here is taken for the only one of its machine, and named after it alone.</summary>
+    /// <summary>A node on this port is assumed to be the only one on its machine, so its default name is just the host name.</summary>
     public const int RemotingPort = 4053;
 }

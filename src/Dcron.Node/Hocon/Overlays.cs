@@ -3,13 +3,10 @@ using System.Collections.Immutable;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Settings from the environment and from <c>--set</c>. A value that begins with <c>[</c> is a list and one in double quotes a text, both
-/// read as HOCON; any other is the text it is. Where the key wants a list, a text is split at its commas.
-/// </summary>
+/// <summary>Settings from environment variables and <c>--set</c>. A value that begins with <c>[</c> or is in double quotes is parsed as a HOCON list or string. Any other value is literal, and is split at commas if the key expects a list.</summary>
 internal static class Overlays
 {
-    /// <summary><c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>: two underscores are a dot, one is a dash, capitals become small.</summary>
+    /// <summary><c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores become a dot, and one becomes a dash.</summary>
     public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, Expected?> expects)
     {
         var names = variables.Keys.Cast<string>().Where(IsOurs).Order(StringComparer.Ordinal);
@@ -25,7 +22,7 @@ internal static class Overlays
             return Value(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
         }).ToList();
 
-    // A key may have one in quotes: dcron.limits.labels."pool=db"=4
+    // A quoted key may contain '=': dcron.limits.labels."pool=db"=4
     private static int EqualsOf(string argument)
     {
         var quoted = false;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>Parses the durations and sizes of settings. Null: the text is none, or too large to represent.</summary>
+/// <summary>Parses durations and sizes in settings. Returns null if the text is invalid or the value overflows.</summary>
 internal static class Quantity
 {
     public static TimeSpan? Duration(string text)

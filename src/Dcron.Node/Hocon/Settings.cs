@@ -5,11 +5,11 @@ namespace Dcron.Node.Hocon;
 
 /// <summary>One value of the configuration and where it was written.</summary>
 /// <param name="Text">The value; null for a list, for an empty section and for the word <c>null</c>.</param>
-/// <param name="List">The elements where the value is a list.</param>
+/// <param name="List">The elements, if the value is a list.</param>
 /// <param name="Origin">The file with line and column, the environment variable or the option that it came from.</param>
 internal sealed record Setting(string Path, string? Text, ImmutableArray<string>? List, string Origin)
 {
-    /// <summary><c>tags { }</c>: says that the section exists, and changes nothing in one that has values.</summary>
+    /// <summary>An empty section such as <c>tags { }</c>. It creates the section but does not clear an existing one.</summary>
     public bool IsEmptySection { get; init; }
 
     public Problem Invalid(string expected, string? example = null) => new(Path, $"is invalid ({Origin}): expected {expected}", example);
@@ -46,7 +46,7 @@ internal sealed class Settings
 
     public IEnumerable<Setting> Under(string section) => PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
 
-    /// <summary>The value at this path, or all that is in the section of that name.</summary>
+    /// <summary>The value at this path, or all values in the section with that name.</summary>
     public IEnumerable<Setting> At(string path) => Find(path) is { } value ? [value] : PathsUnder(path).Select(inner => byPath[inner]);
 
     public void Set(string path, string text, string origin) => Set(new Setting(path, text, null, origin));
@@ -68,7 +68,7 @@ internal sealed class Settings
         byPath[setting.Path] = setting;
     }
 
-    /// <summary>The whole as HOCON that reads back as the same settings.</summary>
+    /// <summary>Serializes all settings as HOCON that parses back to the same settings.</summary>
     public string ToHocon()
     {
         var text = new StringBuilder();
@@ -95,7 +95,7 @@ internal sealed class Settings
             ? released + path[standard.Length..]
             : path;
 
-    // '/' follows '.' in the order of characters.
+    // '/' is the next character after '.' in ordinal order.
     private IEnumerable<string> PathsUnder(string section) =>
         paths.GetViewBetween($"{section}.", $"{section}/").Where(path => HoconPath.IsUnder(path, section));
 }

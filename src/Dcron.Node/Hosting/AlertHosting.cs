@@ -21,7 +21,7 @@ namespace Dcron.Node.Hosting;
 /// <summary>Adds alerts to a node.</summary>
 internal static class AlertHosting
 {
-    /// <summary>To be added after the actor system, which has to start first.</summary>
+    /// <summary>Call this after adding the actor system, which must start first.</summary>
     public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
     {
         if (!config.Has(NodeRoles.Scheduler) && !config.Has(NodeRoles.Api)) return services;
@@ -36,8 +36,8 @@ internal static class AlertHosting
             .AddOutageAlerts(config, outages);
     }
 
-    /// <summary>The part that needs no actors.</summary>
-    /// <param name="outages">Of the process: one host may have to resolve the alert of another, even if the disk cannot be written.</param>
+    /// <summary>Adds the alerting services that need no actor system.</summary>
+    /// <param name="outages">Shared by the whole process, because one host may have to resolve another host's alert even if the disk is not writable.</param>
     public static IServiceCollection AddOutageAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
     {
         var settings = new Reloadable<AlertSettings>(config.Alerts);
@@ -54,7 +54,7 @@ internal static class AlertHosting
             .AddHostedService<OutageWatch>();
     }
 
-    /// <summary>Comes before the scheduler, which sends to it as soon as it starts.</summary>
+    /// <summary>Call this before adding the scheduler, which messages the subscriber as soon as it starts.</summary>
     public static AkkaConfigurationBuilder WithChannelSubscriber(this AkkaConfigurationBuilder akka, IServiceProvider services) =>
         services.GetService<ChannelCopy>() is { } copy
             ? akka.WithActors((system, _) => system.ActorOf(Props.Create(() => new ChannelSubscriber(copy)), ChannelSubscriber.Name))

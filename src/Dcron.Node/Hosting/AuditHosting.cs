@@ -10,7 +10,7 @@ using Dcron.Storage.Factories;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Puts the audit into a node.</summary>
+/// <summary>Adds the audit log to a node.</summary>
 internal static class AuditHosting
 {
     private static readonly TimeSpan LastTry = TimeSpan.FromSeconds(2);
@@ -18,7 +18,7 @@ internal static class AuditHosting
     public static IServiceCollection AddDcronAudit(this IServiceCollection services, NodeConfig config) =>
         IsOn(config) ? services.AddSingleton<IAudit>(Open).AddSingleton<IAccessObserver, AuditObserver>() : services.AddSingleton<IAudit, NoAudit>();
 
-    /// <summary>For every node with role scheduler: whether anything is recorded is for the api nodes to say.</summary>
+    /// <summary>Runs on every scheduler node, because the API nodes decide whether anything is recorded.</summary>
     public static void StartStore(ActorSystem system, NodeConfig config)
     {
         var (store, maxAge) = (AuditStore.Of(config.Storage), config.Hocon.GetTimeSpan("dcron.audit.max-age"));

@@ -12,7 +12,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>The part of a node that replaces cron. It starts before the cluster's host and outlives it, so plain lines run without a cluster.</summary>
+/// <summary>Runs a node's watched crontabs. It starts before the cluster host and outlives it, so per-node lines run without a cluster.</summary>
 internal sealed class CrontabHost : IAsyncDisposable
 {
     private static readonly TimeSpan LeastDrain = TimeSpan.FromSeconds(5);
@@ -24,7 +24,7 @@ internal sealed class CrontabHost : IAsyncDisposable
 
     public NodeCrontabs Crontabs { get; }
 
-    /// <summary>Null: the node watches no crontab.</summary>
+    /// <summary>Returns null if the node watches no crontabs.</summary>
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
     {
         var folder = config.CrontabFolder;
@@ -52,14 +52,14 @@ internal sealed class CrontabHost : IAsyncDisposable
         var started = new CrontabHost(host, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
         var paths = config.Crontabs.System.Append(config.Crontabs.Spool).Append(config.Crontabs.File).OfType<string>();
         log.Information("Watching crontabs: {Paths:l}", string.Join(", ", paths));
-        // The boot must not wait for a cluster that an @reboot line may have to connect first.
+        // Report readiness without waiting for the cluster, which may only become reachable through an @reboot line.
         new SystemdNotifier().Notify(ServiceState.Ready);
         return started;
     }
 
-    /// <summary>Drains, after the cluster's host has stopped. The two share one drain timeout, so that a stop takes no longer with crontabs.</summary>
+    /// <summary>Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a shutdown.</summary>
     /// <param name="isRestart">Running commands are left to the next process, if the node adopts them.</param>
-    /// <param name="timeLeft">Of the drain timeout.</param>
+    /// <param name="timeLeft">The remainder of the drain timeout.</param>
     public Task DrainAsync(bool isRestart, TimeSpan timeLeft) => ExecutorShutdown.RunAsync(
         host.Services.GetRequiredService<ActorSystem>(), isRestart, timeLeft > LeastDrain ? timeLeft : LeastDrain, TimeProvider.System);
 

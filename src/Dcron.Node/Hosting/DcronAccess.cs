@@ -10,11 +10,11 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>The services by which a node knows who is asking, and what they may do.</summary>
+/// <summary>Adds authentication and authorization services to a node.</summary>
 internal static class DcronAccess
 {
-    /// <summary>The way to the cluster's tokens; to be added after the actor system, which has to start first.</summary>
-    /// <param name="fingerprint">Of the cluster's present authority; null: it has none.</param>
+    /// <summary>Adds access to the cluster's tokens. Call this after adding the actor system, which must start first.</summary>
+    /// <param name="fingerprint">Returns the fingerprint of the cluster's current CA, or null if it has none.</param>
     public static IServiceCollection AddDcronAccess(this IServiceCollection services, NodeConfig config, Func<string?> fingerprint)
     {
         services.AddSingleton(config.Access).AddSingleton<TokenCopy>().AddSingleton(new TokenFactory(fingerprint));
@@ -28,7 +28,7 @@ internal static class DcronAccess
             .AddHostedService(s => s.GetRequiredService<AdminTokenIntake>());
     }
 
-    /// <summary>Comes before <see cref="FollowTokens"/>. A node that may not keep them deletes those of its earlier settings.</summary>
+    /// <summary>Call this before <see cref="FollowTokens"/>. A node that must not keep offline tokens deletes any that remain from an earlier configuration.</summary>
     public static void KeepOfflineTokens(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
@@ -38,7 +38,7 @@ internal static class DcronAccess
             tokens.Save(TokenState.Empty);
     }
 
-    /// <summary>For nodes with role api.</summary>
+    /// <summary>Starts the token subscriber on an API node.</summary>
     public static void FollowTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
         var (copy, asks) = (services.GetRequiredService<TokenCopy>(), services.GetRequiredService<AccessSettings>().Required);

@@ -10,18 +10,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Loads the crontab of dcron.first-start.crontab into a cluster that has no job at all. Nodes that do so at the same time do no harm: a
-/// line gives the same job each time, and a job that is there already is left as it is.
-/// </summary>
+/// <summary>Imports <c>dcron.first-start.crontab</c> into a cluster that has no jobs. Concurrent imports by several nodes are safe, because a line always yields the same job and existing jobs are left unchanged.</summary>
 internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ILogger<FirstStart> log)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    // While it exists some of the jobs may not be there yet: a node that was stopped in the middle goes on at its next start.
+    // Marks an import in progress, so that an interrupted node resumes it at its next start.
     private readonly string unfinished = Path.Combine(config.DataDir, config.Name + ".first-start");
 
-    /// <summary>Waits for the scheduler as long as it takes.</summary>
+    /// <summary>Waits for the scheduler without a timeout.</summary>
     public async Task LoadAsync(CancellationToken cancel)
     {
         if (config.FirstStartCrontab is not { } file) return;
@@ -56,7 +53,7 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         }
 
         var (text, existing) = (FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new HashSet<JobId>());
-        // Release 0.2.0 may have begun this load, under other names.
+        // Release 0.2.0 may have started this import with different job names.
         foreach (var name in CrontabReader.Read(text, new CrontabOptions()).Jobs.Select(job => job.FormerName).OfType<JobId>())
             if (await WhenSchedulerAnswersAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);
         var crontab = CrontabReader.Read(text, new CrontabOptions { Exists = existing.Contains });

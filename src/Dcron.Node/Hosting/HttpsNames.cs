@@ -5,10 +5,7 @@ namespace Dcron.Node.Hosting;
 
 internal static class HttpsNames
 {
-    /// <summary>
-    /// To which host names a node answers. HTTPS alone does not keep a rebound name away, since people click through a browser's warning: where nobody
-    /// has to sign in it adds only the names that its certificate has at the start.
-    /// </summary>
+    /// <summary>Sets the host names that the node accepts. HTTPS alone does not prevent DNS rebinding, because users click through browser warnings. Without authentication, it therefore adds only the names in the certificate at startup.</summary>
     public static ApiSettings WithNamesOf(this ApiSettings settings, NodeConfig config) => !config.ServesHttps ? settings
         : config.Access.Required ? settings with { AllowInsecure = true }
         : settings with { Certificate = config.HttpsFiles?.Read().WithKey ?? config.Trust!.Certificate };

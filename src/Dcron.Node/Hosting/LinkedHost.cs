@@ -17,15 +17,15 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Puts the host of a linked executor together. It is small by what it never touches: remoting, gossip, stores and the web server.</summary>
+/// <summary>Builds the host of a linked executor. It is lightweight because it has no remoting, gossip, stores or web server.</summary>
 internal static class LinkedHost
 {
-    /// <summary>Whether this node is to be linked. With <c>auto</c> its cluster is asked, however long that takes.</summary>
+    /// <summary>Whether this node runs as a linked executor. In <c>auto</c> mode it asks the cluster, without a timeout.</summary>
     public static async Task<bool> IsChosenAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
         var wish = config.Hocon.GetString(ConnectionRules.Key);
         if (wish == "member" || config is { Seeds.IsEmpty: true, FindsSeeds: false } || ConnectionRules.WhyMember(config.Given) is not null) return false;
-        // Who has set this wants the node to give up, as a member does.
+        // With this setting the operator wants the node to give up after a failed join, as a member does.
         if (wish == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
         log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", ContactOf(config).FindSeeds()));
         if (wish == "link") return true;
@@ -78,7 +78,7 @@ internal static class LinkedHost
             }
             catch (Exception e) when (TrustAgent.IsExpected(e))
             {
-                // The agent is told too, tries again, and warns.
+                // The trust agent also receives this update, retries it and logs a warning.
             }
         }
     }
