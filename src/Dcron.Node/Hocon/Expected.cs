@@ -31,12 +31,17 @@ internal sealed record Expected(string What, string Example, Func<string, bool> 
     public static Expected OneOf(params string[] words) => new("one of " + string.Join(", ", words), words[0], words.Contains);
 
     /// <summary>Infers the expected type from a default value in reference.conf.</summary>
-    public static Expected From(Setting reference) =>
-        reference.List is not null ? List
-        : reference.Text is not { } text ? Text
-        : text is "on" or "off" or "true" or "false" ? OnOff
-        : text != "0" && Duration.Accepts(text) ? Duration
-        : ByteSize.Accepts(text) ? ByteSize
-        : WholeNumber.Accepts(text) ? WholeNumber
-        : Text;
+    public static Expected From(Setting reference)
+    {
+        if (reference.List is not null) return List;
+        return reference.Text switch
+        {
+            null => Text,
+            "on" or "off" or "true" or "false" => OnOff,
+            { } text when text != "0" && Duration.Accepts(text) => Duration,
+            { } text when ByteSize.Accepts(text) => ByteSize,
+            { } text when WholeNumber.Accepts(text) => WholeNumber,
+            _ => Text,
+        };
+    }
 }

@@ -16,18 +16,23 @@ internal static class NodeAddress
     public static string Of(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
     /// <summary>Whether the text identifies a single machine in a form that a certificate can contain.</summary>
-    public static bool IsHost(string? text) =>
-        text is { Length: > 0 and <= 253 } && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':')
-        && (IPAddress.TryParse(text, out var address)
-            ? address.ToString() == text && !IsAny(address)
-            : Uri.CheckHostName(text) == UriHostNameType.Dns && text.Split('.').All(label => label is [not '-', ..] and [.., not '-']));
+    public static bool IsHost(string? text)
+    {
+        if (text is not { Length: > 0 and <= 253 }) return false;
+        if (!text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':')) return false;
+        if (IPAddress.TryParse(text, out var address)) return address.ToString() == text && !IsAny(address);
+        return Uri.CheckHostName(text) == UriHostNameType.Dns && text.Split('.').All(label => label is [not '-', ..] and [.., not '-']);
+    }
 
     public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     /// <summary>Returns null if the text is not host:port.</summary>
-    public static DnsEndPoint? Parse(string text) =>
-        text.LastIndexOf(':') is > 0 and var colon && text[..colon].Trim('[', ']') is var host && IsHost(host)
-        && ushort.TryParse(text[(colon + 1)..], out var port) && port > 0 && Of(host, port) == text
-            ? new DnsEndPoint(host, port)
-            : null;
+    public static DnsEndPoint? Parse(string text)
+    {
+        var colon = text.LastIndexOf(':');
+        if (colon <= 0) return null;
+        var host = text[..colon].Trim('[', ']');
+        if (!IsHost(host) || !ushort.TryParse(text[(colon + 1)..], out var port) || port == 0) return null;
+        return Of(host, port) == text ? new DnsEndPoint(host, port) : null;
+    }
 }

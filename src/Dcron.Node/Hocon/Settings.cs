@@ -18,9 +18,11 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
 
     public string Show() => List is { } list ? "[" + string.Join(", ", list) + "]" : Text ?? "null";
 
-    public string ToHocon() => List is { } list
-        ? "[" + string.Join(", ", list.Select(HoconPath.QuoteText)) + "]"
-        : Text is null ? "null" : HoconPath.QuoteText(Text);
+    public string ToHocon()
+    {
+        if (List is { } list) return "[" + string.Join(", ", list.Select(HoconPath.QuoteText)) + "]";
+        return Text is null ? "null" : HoconPath.QuoteText(Text);
+    }
 }
 
 /// <summary>All values by path. A later value replaces an earlier one; a section and a plain value of the same name replace each other.</summary>
