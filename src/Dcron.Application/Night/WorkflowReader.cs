@@ -13,7 +13,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     private const int MaxOfOneDueTime = 100;
 
     /// <summary>The latest state of a job in the run of <paramref name="place"/>, reruns included.</summary>
-    /// <returns>Null: the job was not due then, or the run has not reached it.</returns>
+    /// <returns>Null if the job was not due then, or the run has not reached it.</returns>
     public async Task<DueFate?> FateAsync(JobView job, ExecutionId place, CancellationToken cancel)
     {
         var (name, due, now) = (job.Definition.Name, place.Due, clock.GetUtcNow());
@@ -26,12 +26,12 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         var recorded = await client.FindExecutionsAsync(new ExecutionQuery { Job = name, From = due, To = due }, null, MaxOfOneDueTime, cancel);
         var runs = job.Open.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
         var original = runs.Find(run => run.Id.Suffix == place.Suffix);
-        // A backfill or a rerun stands for the due time itself.
+        // A backfill has the state of the scheduled due time that it fills.
         if (original is { Trigger: Trigger.Backfill, InPlaceOf: null }) return scheduled;
         return DueFate.OfRun(job, place.Suffix, runs, now);
     }
 
-    /// <summary>The same for several jobs. Those without a state are omitted.</summary>
+    /// <summary>The latest states of several jobs in one run. Jobs without a state are omitted.</summary>
     public async Task<List<DueFate>> FatesAsync(IEnumerable<JobView> jobs, ExecutionId place, CancellationToken cancel)
     {
         var found = new List<DueFate>();
@@ -41,7 +41,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     }
 
     /// <summary>The workflow around the job of <paramref name="place"/>, with the state of each step.</summary>
-    /// <param name="known">States in this run that have been read already. A workflow that is too large keeps the failures among them.</param>
+    /// <param name="known">States of this run that were already read. Their failures are kept if the workflow is truncated.</param>
     public async Task<WorkflowRun> ReadAsync(JobChains chains, ExecutionId place, IEnumerable<DueFate> known, CancellationToken cancel)
     {
         var fates = known.DistinctBy(due => due.Job).ToDictionary(due => due.Job);
@@ -55,7 +55,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     /// <param name="through">The latest due time to include.</param>
     public async Task<RunGrid> GridAsync(IReadOnlyList<JobView> jobs, DateTimeOffset through, CancellationToken cancel)
     {
-        // One more than fits tells whether there are older ones.
+        // Fetch one extra column to detect older due times.
         const int Wanted = RunGrid.MaxColumns + 1;
         var dueTimes = new SortedSet<DateTimeOffset>();
         foreach (var some in jobs.Chunk(NightCensus.AtOnce))
@@ -85,7 +85,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         }
     }
 
-    // The schedule knows due times that left no execution, and the history knows those of earlier schedules and of dependent jobs.
+    // The schedule adds due times that have no execution. The history adds those of earlier schedules and of dependent jobs.
     private async Task<IEnumerable<DateTimeOffset>> LatestAsync(JobView job, DateTimeOffset through, int most, CancellationToken cancel)
     {
         var recorded = await client.FindExecutionsAsync(new ExecutionQuery { Job = job.Definition.Name, To = through }, null, 4 * most, cancel);

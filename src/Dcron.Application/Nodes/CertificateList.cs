@@ -4,8 +4,8 @@ using Dcron.Core.Trust;
 namespace Dcron.Application.Nodes;
 
 /// <summary>The nodes of a cluster and their certificates, as API and UI show them.</summary>
-/// <param name="Authority">Its fingerprint; null: the cluster has none of its own.</param>
-/// <param name="Rotation">How far a new authority is, as sentences; null: none is being rolled in.</param>
+/// <param name="Authority">The CA's fingerprint. Null if the cluster has no CA of its own.</param>
+/// <param name="Rotation">A description of the CA rotation's progress. Null if no rotation is in progress.</param>
 public sealed record CertificateList(string? Authority, string? Rotation, ImmutableArray<CertificateView> Nodes)
 {
     public static CertificateList Of(TrustState book, DateTimeOffset now) => new(
@@ -27,7 +27,7 @@ public sealed record CertificateList(string? Authority, string? Rotation, Immuta
     };
 }
 
-/// <param name="Serial">Null, as issuer and end are: the node has joined and never started.</param>
+/// <param name="Serial">Null, like the issuer and expiry, if the node has joined but never started.</param>
 /// <param name="State"><c>valid</c>, <c>unused</c>, <c>expired</c> or <c>revoked</c>.</param>
 public sealed record CertificateView(
     string Name, ImmutableArray<string> Roles, string Address, string? Serial, string? Issuer, DateTimeOffset? ExpiresAt, DateTimeOffset? RevokedAt,

@@ -12,8 +12,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>Invitations, revocations and certificates for one caller. What cannot be done is a <see cref="RefusalException"/>.</summary>
-/// <param name="keeper">Null: the cluster is open.</param>
+/// <summary>Manages node invitations, revocations and certificates for one caller. Rejected requests throw <see cref="RefusalException"/>.</summary>
+/// <param name="keeper">Null if the cluster is unauthenticated.</param>
 public sealed class NodeAdmission(
     CallerContext access, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock,
     ITrustClient? keeper = null, ApplicationOptions? options = null)
@@ -32,7 +32,7 @@ public sealed class NodeAdmission(
         return IsOn ? CertificateList.Of((await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book, clock.GetUtcNow()) : new(null, null, []);
     }
 
-    /// <param name="roles">Empty: all that the store allows.</param>
+    /// <param name="roles">If empty, all roles that the store supports.</param>
     public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan lasts, CancellationToken cancel)
     {
         var problems = new List<Problem>();
@@ -56,7 +56,7 @@ public sealed class NodeAdmission(
         return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
     }
 
-    /// <summary>Answers when all nodes that are up have confirmed it, or names those that have not.</summary>
+    /// <summary>Revokes a node and waits for all running nodes to confirm. The result lists those that did not.</summary>
     public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
     {
         access.Demand(Right.Administer);
@@ -83,7 +83,7 @@ public sealed class NodeAdmission(
         return new NodeRevocation(name, unconfirmed, [.. notes]);
     }
 
-    /// <summary>Begins to roll in a new authority, unless that is under way.</summary>
+    /// <summary>Starts a CA rotation, unless one is in progress.</summary>
     public async Task<CertificateList> RotateAsync(CancellationToken cancel) =>
         CertificateList.Of((await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book, clock.GetUtcNow());
 
@@ -102,7 +102,7 @@ public sealed class NodeAdmission(
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
         {
-            // The scheduler may have been on that very node. It is revoked all the same, and taken out as any node that nobody hears.
+            // The revoked node may have been the active scheduler. The revocation still holds, and the node is downed like any unreachable node.
         }
 
         return behind;
@@ -119,12 +119,12 @@ public sealed class NodeAdmission(
     }
 }
 
-/// <param name="Address">Of a node that answers joins, as host:port.</param>
+/// <param name="Address">The host:port of a node that handles join requests.</param>
 public sealed record NodeInvitation(string Address, string Token, ImmutableArray<string> Roles, DateTimeOffset ExpiresAt, ImmutableArray<string> Notes)
 {
-    /// <summary>The line for the next machine. A shell would take the brackets of an IPv6 address for a pattern.</summary>
+    /// <summary>The command to run on the new machine. An IPv6 address is quoted to prevent shell globbing.</summary>
     public string Command => Address.StartsWith('[') ? $"dcrond join \"{Address}\" {Token}" : $"dcrond join {Address} {Token}";
 }
 
-/// <param name="Notes">What is left to do, as sentences.</param>
+/// <param name="Notes">Follow-up instructions for the operator.</param>
 public sealed record NodeRevocation(string Name, ImmutableArray<string> Unconfirmed, ImmutableArray<string> Notes);

@@ -15,13 +15,13 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>Join, leave, down, handover and drain. What would harm the cluster is refused, unless it is forced.</summary>
-/// <param name="system">Null: this process has none.</param>
+/// <summary>Joins, removes, downs and drains nodes, and hands over the scheduler. Operations that would harm the cluster must be forced.</summary>
+/// <param name="system">Null if this process has no actor system.</param>
 public sealed class NodeService(IDcronClient client, IJobProjection jobs, CallerContext access, TimeProvider clock, ActorSystem? system = null)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Makes this node, which is in no cluster, ask the node at that address to admit it.</summary>
+    /// <summary>Joins this node to the cluster at the given address. The node must not be in a cluster yet.</summary>
     public async Task JoinAsync(string address, CancellationToken cancel)
     {
         var cluster = Cluster.Get(system ?? throw Refusal("This process has no actor system."));
@@ -50,7 +50,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
             + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down.");
     }
 
-    /// <param name="name">Null: every unreachable node.</param>
+    /// <param name="name">If null, all unreachable nodes are downed.</param>
     /// <returns>The names of the downed nodes.</returns>
     public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
@@ -68,7 +68,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
         return names;
     }
 
-    /// <summary>Refuses as <see cref="HandOverAsync"/> would, and otherwise gives the present cluster.</summary>
+    /// <summary>Runs the checks of <see cref="HandOverAsync"/> and returns the current cluster state.</summary>
     public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
     {
         var cluster = await client.ShowClusterAsync(cancel);
@@ -85,7 +85,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
             ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log.");
     }
 
-    /// <returns>With the jobs that no other node can run; null: this node does not know all jobs yet.</returns>
+    /// <returns>The result, and the jobs that no other node can run. The jobs are null until the read model is complete.</returns>
     public async Task<(DrainAnswer Answer, IReadOnlyList<JobId>? PinnedJobs)> DrainAsync(string name, OperatorNote note, CancellationToken cancel)
     {
         var nodes = await client.ListNodesAsync(cancel);
@@ -93,7 +93,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
         return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.To(nodes.Named(name, jobs), nodes, all.Jobs) : null);
     }
 
-    /// <returns>What is left on the node; null: it does not answer.</returns>
+    /// <returns>The attempts that remain on the node, or null if it does not respond.</returns>
     public async Task<NodeAttempts?> WaitUntilEmptyAsync(string name, DateTimeOffset until, CancellationToken cancel)
     {
         while (true)

@@ -2,7 +2,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Notifications;
 
-/// <summary>Somebody outside of the cluster who wants to hear of executions. Each call ends when they have been told, or cannot be.</summary>
+/// <summary>Notifies an external system of executions. Each call completes when delivery has succeeded or been abandoned.</summary>
 public interface INotices
 {
     Task StartedAsync(ExecutionId execution, CancellationToken cancel);

@@ -4,10 +4,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Notifications;
 
-/// <summary>
-/// Has outsiders told of executions, beside the scheduler: the partitions say what has started and ended, and repeat an end until it is confirmed here.
-/// Waits for nobody: each execution is told of by a task of its own, its start before its end.
-/// </summary>
+/// <summary>Sends execution notifications without blocking the scheduler. Partitions report starts and results, and resend each result until this actor acknowledges it. Each execution has its own task, which sends the start before the result.</summary>
 public sealed class NotifierActor(INotices notices) : UntypedActor
 {
     private readonly Dictionary<ExecutionId, Task> started = [];
@@ -40,7 +37,7 @@ public sealed class NotifierActor(INotices notices) : UntypedActor
         life.Dispose();
     }
 
-    // One that runs on several nodes starts on each, and is told of once.
+    // A multi-node execution starts on each node, but is notified only once.
     private Task Start(ExecutionId id)
     {
         if (started.TryGetValue(id, out var begun)) return begun;
@@ -48,7 +45,7 @@ public sealed class NotifierActor(INotices notices) : UntypedActor
         return started[id] = Task.Run(() => notices.StartedAsync(id, cancel), cancel);
     }
 
-    // The start of one that began under another scheduler may not have been told.
+    // Send the start first: it may be missing if the execution began under another scheduler.
     private void End(OwedEnd end, IActorRef partition)
     {
         var (start, cancel) = (Start(end.Id), life.Token);

@@ -2,10 +2,10 @@ using Dcron.HttpHandlers;
 
 namespace Dcron.Application.Notifications;
 
-/// <summary>Posts to whoever wants to be told, a few at a time, and tries again for a while where nobody is there to take it.</summary>
+/// <summary>Posts webhook notifications with limited concurrency, and retries transient failures.</summary>
 public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, ILogger<WebhookSender> log) : IDisposable
 {
-    /// <summary>From the first try on; then it is given up.</summary>
+    /// <summary>How long after the first try a notification is abandoned.</summary>
     public static readonly TimeSpan TriedFor = TimeSpan.FromMinutes(10);
 
     private const int AtOnce = 16;
@@ -21,8 +21,8 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         return new HttpClient(new ConnectionResetHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    /// <summary>Ends when the notice was answered or given up. An answer that refuses it is final, unless it says that the receiver cannot now.</summary>
-    /// <param name="beforeRetry">Lets the caller read again what the notice says.</param>
+    /// <summary>Completes when the notification is answered or abandoned. HTTP errors are final, except for 408, 429 and 5xx.</summary>
+    /// <param name="beforeRetry">Lets the caller refresh the notification's content.</param>
     public async Task SendAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel, Func<Task>? beforeRetry = null)
     {
         var since = clock.GetTimestamp();
@@ -41,7 +41,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
 
     public void Dispose() => places.Dispose();
 
-    // Null: it is done.
+    // Returns the reason for a retry, or null if none is needed.
     private async Task<string?> TryAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel)
     {
         await places.WaitAsync(cancel);

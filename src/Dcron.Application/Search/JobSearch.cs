@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Search;
 
-/// <summary>Finds the job that somebody most likely means: by its name before its description, labels and command.</summary>
+/// <summary>Searches jobs. Matches in the name rank above matches in the description, labels and command.</summary>
 public static class JobSearch
 {
     public static JobSelection Find(JobReadModel picture, string text, int limit)

@@ -6,10 +6,10 @@ using Dcron.Core.History;
 
 namespace Dcron.Application.Search;
 
-/// <param name="Lines">The first few that hold the text.</param>
+/// <param name="Lines">The first few lines that contain the text.</param>
 public sealed record OutputHit(ExecutionId Execution, Outcome? Outcome, ImmutableArray<string> Lines);
 
-/// <summary>Finds recorded runs by what they wrote, the latest first. There is no index, which every run would pay for: it looks back step by step.</summary>
+/// <summary>Searches the output of recorded runs, newest first. It scans page by page, because an index would add cost to every run.</summary>
 public static class OutputSearch
 {
     public const int MinLength = 3;
@@ -18,7 +18,7 @@ public static class OutputSearch
     private const int MaxLines = 3;
     private const int RunsAStep = 10;
 
-    /// <summary>A page may be empty: only one without a next is the last.</summary>
+    /// <summary>A page may be empty. The search is complete only when a page has no next cursor.</summary>
     public static async Task<Page<OutputHit>> StepAsync(IDcronClient client, string text, string? cursor, CancellationToken cancel)
     {
         var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsAStep, cancel);

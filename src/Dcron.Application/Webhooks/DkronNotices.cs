@@ -7,12 +7,12 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Application.Webhooks;
 
-/// <summary>Calls Dkron's webhooks, once for each execution that Dkron would have one of.</summary>
+/// <summary>Calls Dkron's webhooks for the same executions that Dkron would call them for.</summary>
 public sealed class DkronNotices(DkronWebhooks webhooks, string nodeName, IDcronClient client, WebhookSender post, TimeProvider clock) : INotices
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(250);
 
-    // Its output is in the history soon after the end. Without it there is still the outcome to tell.
+    // Output reaches the history shortly after the result. After this timeout, the outcome is sent without it.
     private static readonly TimeSpan HistoryWithin = TimeSpan.FromSeconds(30);
 
     public async Task StartedAsync(ExecutionId execution, CancellationToken cancel)
@@ -47,7 +47,7 @@ public sealed class DkronNotices(DkronWebhooks webhooks, string nodeName, IDcron
             }
             catch (SchedulerUnavailableException)
             {
-                // Then nobody can delete it either.
+                // Keep the output: it cannot be deleted while the scheduler is unavailable.
             }
         }
     }
@@ -97,6 +97,6 @@ public sealed class DkronNotices(DkronWebhooks webhooks, string nodeName, IDcron
 
     private static string Word(bool value) => value ? "true" : "false";
 
-    // As Go prints a time; the year 1: it has not ended.
+    // Go's time format. Year 1 means that the execution has not finished.
     private static string Time(DateTimeOffset? time) => (time ?? DateTimeOffset.MinValue).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF '+0000 UTC'", CultureInfo.InvariantCulture);
 }

@@ -6,10 +6,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Application.Webhooks;
 
-/// <summary>
-/// A text with variables as Dkron's have them, such as <c>{{ .JobName }}</c>: the part of Go's templates that inserts a value, perhaps by one of its
-/// functions that make it fit for where it stands: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.
-/// </summary>
+/// <summary>A Dkron webhook template. Supports the subset of Go templates that inserts a variable, as in <c>{{ .JobName }}</c>, optionally through an escaping function: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.</summary>
 public sealed partial class DkronTemplate
 {
     public static readonly ImmutableArray<string> Variables =
@@ -19,7 +16,7 @@ public sealed partial class DkronTemplate
 
     private DkronTemplate(string text) => this.text = text;
 
-    /// <exception cref="FormatException">The message says what is not understood.</exception>
+    /// <exception cref="FormatException">The text contains an unsupported expression.</exception>
     public static DkronTemplate Parse(string text) => Parse(text, Variables);
 
     /// <inheritdoc cref="Parse(string)"/>
@@ -37,7 +34,7 @@ public sealed partial class DkronTemplate
         return new DkronTemplate(text);
     }
 
-    /// <param name="function">For values that name none.</param>
+    /// <param name="function">The default escaping function, for expressions that specify none.</param>
     public string Fill(Func<string, string> valueOf, string function = "") => Value().Replace(text, action =>
     {
         var value = valueOf(action.Groups["name"].Value);

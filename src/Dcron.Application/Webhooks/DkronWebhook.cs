@@ -2,11 +2,10 @@ using System.Collections.Immutable;
 
 namespace Dcron.Application.Webhooks;
 
-/// <summary>Where to post what, as Dkron's settings say it.</summary>
-/// <param name="Headers">Names and values.</param>
+/// <summary>A webhook's URL, payload and headers, from Dkron's settings.</summary>
 public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray<(string Name, string Value)> Headers)
 {
-    /// <exception cref="FormatException">It is not <c>Name: value</c>.</exception>
+    /// <exception cref="FormatException">The header does not have the form <c>Name: value</c>.</exception>
     public static (string Name, string Value) ReadHeader(string header)
     {
         var colon = header.IndexOf(':', StringComparison.Ordinal);
@@ -26,8 +25,8 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
 }
 
 /// <summary>Dkron's two webhooks.</summary>
-/// <param name="Before">For each execution that starts; null: none.</param>
-/// <param name="After">For each that has ended; null: none.</param>
+/// <param name="Before">Called when an execution starts. Null if not configured.</param>
+/// <param name="After">Called when an execution ends. Null if not configured.</param>
 public sealed record DkronWebhooks(DkronWebhook? Before, DkronWebhook? After)
 {
     public static readonly DkronWebhooks None = new(null, null);

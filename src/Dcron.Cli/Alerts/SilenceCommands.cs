@@ -8,7 +8,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Alerts;
 
-/// <summary>The commands that hold back notifications: <c>dcron alert silence</c>, and <c>dcron alert ack</c>.</summary>
+/// <summary>The commands that mute notifications: <c>dcron alert silence</c> and <c>dcron alert ack</c>.</summary>
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>

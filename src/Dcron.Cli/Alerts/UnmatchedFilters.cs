@@ -4,7 +4,7 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Alerts;
 
-/// <summary>Finds the filters of a silence or a channel that select nothing now, because those are usually mistyped.</summary>
+/// <summary>Finds silence or channel filters that currently match nothing, which usually indicates a typo.</summary>
 internal static class UnmatchedFilters
 {
     /// <param name="labels">Each as <c>name=value</c>.</param>

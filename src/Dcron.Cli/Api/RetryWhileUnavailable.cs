@@ -3,12 +3,12 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Api;
 
-/// <summary>For what was answered before and is asked again and again: a takeover or a node that restarts does not end it.</summary>
+/// <summary>Lets a polling loop survive a failover or a node restart. Use it only after the server has responded once.</summary>
 internal static class RetryWhileUnavailable
 {
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="Failure">The server refused.</exception>
+    /// <exception cref="Failure">The server rejected the request.</exception>
     public static async Task<T> AskAsync<T>(Terminal terminal, Func<Task<T>> ask, CancellationToken cancel)
     {
         for (var said = false; ; said = true)

@@ -10,7 +10,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Api;
 
-/// <summary>Whom a token is sent to: an api node of the authority that the token names, or a server that the machine's or a file's authorities know.</summary>
+/// <summary>Validates a server before a token is sent to it. Trusts API nodes of the CA that the token identifies, and servers certified by a system CA or the CA file.</summary>
 internal sealed class ServerTrust : IServerTrust
 {
     private const string FileVariable = "DCRON_CA_FILE";
@@ -19,7 +19,7 @@ internal sealed class ServerTrust : IServerTrust
     private readonly ImmutableArray<X509Certificate2> authorities;
     private readonly TimeProvider clock;
 
-    /// <exception cref="Failure">The token is damaged or would travel in plain text, or the file cannot be used.</exception>
+    /// <exception cref="Failure">The token is malformed or would be sent in plain text, or the CA file is unusable.</exception>
     public ServerTrust(Uri endpoint, string? token, Terminal terminal)
     {
         (fingerprint, clock) = (FingerprintIn(token), terminal.Clock);
@@ -29,16 +29,16 @@ internal sealed class ServerTrust : IServerTrust
         authorities = !isPlain && terminal.Variable(FileVariable) is { Length: > 0 } file ? AuthoritiesIn(file, terminal) : [];
     }
 
-    /// <summary>Accept only an api node of the token's cluster, whatever other authorities this machine knows.</summary>
+    /// <summary>Accept only API nodes of the token's cluster, even if this machine trusts other CAs.</summary>
     public bool NodesOnly { get; init; }
 
-    /// <summary>Why the last server was not believed, and what to do; null: it was.</summary>
+    /// <summary>Why the last server was rejected, with a remedy. Null if it was accepted.</summary>
     public string? Refusal { get; private set; }
 
     public static bool IsOfDcron(string? token) => token?.StartsWith(Token.Prefix, StringComparison.Ordinal) == true;
 
-    /// <summary>Null: it has none, or is somebody else's token.</summary>
-    /// <exception cref="Failure">It is damaged, or not for the API.</exception>
+    /// <summary>The CA fingerprint in a token. Null if it has none or is not a Dcron token.</summary>
+    /// <exception cref="Failure">The token is malformed or is not an API token.</exception>
     public static string? FingerprintIn(string? text)
     {
         if (text?.Any(c => c is < ' ' or > '~') == true) throw Failure.WrongCall("The token contains a control or non-ASCII character. Copy it again.");
@@ -61,7 +61,7 @@ internal sealed class ServerTrust : IServerTrust
     private string? WhyNot(X509Certificate2 certificate, X509Certificate2Collection sent, SslPolicyErrors errors)
     {
         var (now, isNode) = (clock.GetUtcNow(), NodeIdentity.Of(certificate) is not null);
-        // By whatever name it is reached: any api node of that cluster may have the token.
+        // Any API node of the token's cluster is trusted, regardless of its host name.
         if (isNode && fingerprint is not null) return Chains.Problem(certificate, fingerprint, [NodeRoles.Api], now);
         if (NodesOnly) return "it is not a node of the token's cluster";
         if (NodeIdentity.Of(certificate)?.Has(NodeRoles.Api) == false) return "the node does not have the api role";

@@ -7,7 +7,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Audit;
 
-/// <summary>Who did what.</summary>
+/// <summary><c>dcron audit</c>: lists or exports the audit log.</summary>
 internal static class AuditVerb
 {
     private const int DefaultLimit = 50;

@@ -71,7 +71,7 @@ internal static class BackupCommands
     private static async Task<Response<BackupRestoredResponse>> SendAsync(
         DcronApiClient api, Stream backup, bool catchUp, bool paused, bool dryRun, CancellationToken cancel)
     {
-        // So that a node which is not there, or refuses the token, is not taken for one that broke off.
+        // Check the connection and token first, so that their failure is not reported as an interrupted restore.
         await api.WhoAmIAsync(cancel);
         try
         {

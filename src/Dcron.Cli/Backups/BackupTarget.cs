@@ -5,7 +5,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Backups;
 
-/// <summary>The file of a backup, its owner's alone from the first byte. It gets its name when it is whole and on the disk.</summary>
+/// <summary>A backup file that only its owner can read. It is written under a temporary name, and renamed once it is flushed to disk.</summary>
 internal sealed class BackupTarget : IDisposable
 {
     private readonly string path;
@@ -13,12 +13,12 @@ internal sealed class BackupTarget : IDisposable
     private readonly string beside;
     private readonly FileStream file;
 
-    /// <exception cref="Failure">There is such a file, or none can be written there.</exception>
+    /// <exception cref="Failure">The file already exists or cannot be created.</exception>
     public BackupTarget(string path, bool replaces)
     {
         (this.path, this.replaces, beside) = (path, replaces, $"{path}.{Guid.NewGuid():n}.part");
         if (path.Length == 0 || Directory.Exists(path)) throw Failure.WrongCall($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
-        // Devices and pipes have no length, and must not lose their place to a file; nor must a link.
+        // Never replace a link, or a device or pipe (which have length 0), with a regular file.
         if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
             throw Failure.WrongCall($"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output.");
         if (File.Exists(path) && !replaces) throw Failure.WrongCall($"{path} already exists. Specify another file, or use --force to overwrite it.");
@@ -35,7 +35,7 @@ internal sealed class BackupTarget : IDisposable
         }
     }
 
-    /// <exception cref="Failure">It cannot be written; what had its name stays.</exception>
+    /// <exception cref="Failure">The write failed. An existing file is left unchanged.</exception>
     public void Write(ReadOnlySpan<byte> backup)
     {
         try

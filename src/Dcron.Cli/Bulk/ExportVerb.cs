@@ -7,7 +7,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Bulk;
 
-/// <summary>Writes the documents of all jobs, as <see cref="ImportVerb"/> and <c>job apply</c> read them.</summary>
+/// <summary>Exports all job documents in the format that <see cref="ImportVerb"/> and <c>job apply</c> read.</summary>
 internal static class ExportVerb
 {
     public static Verb Build(GlobalOptions options)
@@ -23,7 +23,7 @@ internal static class ExportVerb
             {
                 var count = 0;
                 var terminal = session.Terminal;
-                // Whoever sees the jobs themselves needs no count.
+                // No progress count is needed if the jobs are printed to the terminal.
                 var counts = terminal is { ErrorIsTerminal: true, OutIsTerminal: false };
                 var documents = session.Api.ExportJobsAsync(parsed.GetValue(owner), parsed.GetValue(full), terminal.Note, cancel)
                     .Where(line => line.Length > 0).Select(Read);

@@ -7,7 +7,7 @@ using Spectre.Console;
 
 namespace Dcron.Cli.Bulk;
 
-/// <summary>Applies many jobs by one request, which also takes a hundred thousand of them.</summary>
+/// <summary>Applies jobs in a single request, which scales to 100,000 jobs.</summary>
 internal static class ImportVerb
 {
     private static readonly string[] Results = ["created", "changed", "unchanged", "deleted", "refused"];
@@ -52,7 +52,7 @@ internal static class ImportVerb
             return await send(plain);
         }
 
-        // The server takes no more than it can put, so what has gone is what is done.
+        // The server reads only as fast as it applies jobs, so the bytes sent measure the progress.
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(session.Terminal.Error) });
         return await console.Progress().AutoClear(true).StartAsync(async progress =>
         {

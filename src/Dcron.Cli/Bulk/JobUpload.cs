@@ -6,7 +6,7 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Bulk;
 
-/// <summary>A file of job documents on its way to the server: JSON as it is read, however long; YAML as JSON.</summary>
+/// <summary>An HTTP body of job documents. JSON of any size is streamed, and YAML is converted to JSON.</summary>
 internal sealed class JobUpload : HttpContent
 {
     private const string Lines = "application/x-ndjson";
@@ -22,12 +22,12 @@ internal sealed class JobUpload : HttpContent
         Headers.ContentType = new MediaTypeHeaderValue(type);
     }
 
-    /// <summary>Bytes in all; null: not known before the end.</summary>
+    /// <summary>Null if the size is not known in advance.</summary>
     public long? Total => source.CanSeek ? source.Length : null;
 
     /// <param name="file">'-' is standard input.</param>
-    /// <param name="onSent">Told how many more bytes have gone.</param>
-    /// <exception cref="Failure">It cannot be read, or is neither JSON nor YAML.</exception>
+    /// <param name="onSent">Called with the size of each chunk that is sent.</param>
+    /// <exception cref="Failure">The file cannot be read, or is neither JSON nor YAML.</exception>
     public static JobUpload Open(string file, Terminal terminal, Action<long> onSent)
     {
         var source = InputFile.Open(file, terminal);
@@ -64,7 +64,7 @@ internal sealed class JobUpload : HttpContent
         }
     }
 
-    // The server would find a character that is none somewhere in a job, and not say that the file has the wrong encoding.
+    // Report a wrong file encoding here. The server would only report an invalid character in some job.
     private static void CheckText(Stream source, string name)
     {
         if (!source.CanSeek || source.Length > InputFile.MaxBytes) return;
@@ -88,7 +88,7 @@ internal sealed class JobUpload : HttpContent
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => SerializeToStreamAsync(stream, context, CancellationToken.None);
 
-    // The length would have to be that of what is left; the server takes a body without one as well.
+    // The server accepts a body of unknown length, so the remaining length is not computed.
     protected override bool TryComputeLength(out long length)
     {
         length = 0;

@@ -67,7 +67,7 @@ internal static class CalendarChanges
         { name, consent.Option };
     }
 
-    // One after the other: each is told to every partition before the next is taken.
+    // Apply sequentially: each calendar reaches every partition before the next is accepted.
     private static async Task ApplyAsync(string file, Session session, CancellationToken cancel)
     {
         var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.NameOf(file), "calendar document");
@@ -83,7 +83,7 @@ internal static class CalendarChanges
         session.PrintAll(answers, answers.Select(answer => answer.Value.Name), _ => { });
     }
 
-    /// <summary>Each document with its name. Nothing is sent unless every one has a name of its own.</summary>
+    /// <summary>Pairs each document with its name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
     private static List<(string Name, string Json)> Named(IReadOnlyList<JobFile.Document> documents)
     {
         var (puts, problems) = (new List<(string, string)>(), new List<string>());

@@ -11,7 +11,7 @@ internal static class CalendarName
     public static Argument<string> Argument(GlobalOptions options) => new Argument<string>("NAME") { Description = "The calendar's name." }
         .Suggest(options, async (api, _, cancel) => (await api.ListCalendarsAsync(cancel)).Select(calendar => calendar.Value.Name));
 
-    /// <exception cref="Failure">The text can be no calendar's name; sent as it is, it could even mean another address.</exception>
+    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
     public static string Checked(string name) =>
         CalendarId.TryOf(name, out var calendar)
             ? calendar.Value

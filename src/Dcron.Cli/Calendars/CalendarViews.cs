@@ -5,7 +5,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Calendars;
 
-/// <summary>The commands that only look.</summary>
+/// <summary>The read-only calendar commands.</summary>
 internal static class CalendarViews
 {
     public static Verb List(GlobalOptions options) => new(
