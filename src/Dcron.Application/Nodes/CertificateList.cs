@@ -13,9 +13,16 @@ public sealed record CertificateList(string? Authority, string? Rotation, Immuta
         RotationOf(book),
         [.. book.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => ViewOf(node, book.CertificateOf(node), now))]);
 
-    private static CertificateView ViewOf(TrustedNode node, SeenCertificate? seen, DateTimeOffset now) => new(
-        node.Name, node.Roles, node.Remoting, seen?.Serial, seen?.Issuer, seen?.ExpiresAt, node.RevokedAt,
-        node.RevokedAt is not null ? "revoked" : seen is null ? "unused" : seen.ExpiresAt < now ? "expired" : "valid");
+    private static CertificateView ViewOf(TrustedNode node, SeenCertificate? seen, DateTimeOffset now)
+    {
+        var state = seen switch
+        {
+            _ when node.RevokedAt is not null => "revoked",
+            null => "unused",
+            _ => seen.ExpiresAt < now ? "expired" : "valid",
+        };
+        return new(node.Name, node.Roles, node.Remoting, seen?.Serial, seen?.Issuer, seen?.ExpiresAt, node.RevokedAt, state);
+    }
 
     private static string? RotationOf(TrustState book) => book.Cluster switch
     {

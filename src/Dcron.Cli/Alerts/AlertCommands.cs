@@ -108,9 +108,13 @@ internal static class AlertCommands
             else grid.Print(session.Terminal);
         });
 
-    private static string StateOf(AlertResponse alert) =>
-        (alert.Acknowledged is { } given ? $" (acknowledged{(given.By.Length > 0 ? $" by {given.By}" : "")})" : "")
-        + (alert.SilencedUntil is { } until ? $" (silenced until {Instants.Text(until)})" : "");
+    private static string StateOf(AlertResponse alert)
+    {
+        var suffix = "";
+        if (alert.Acknowledged is { } given) suffix = given.By.Length > 0 ? $" (acknowledged by {given.By})" : " (acknowledged)";
+        if (alert.SilencedUntil is { } until) suffix += $" (silenced until {Instants.Text(until)})";
+        return suffix;
+    }
 
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
