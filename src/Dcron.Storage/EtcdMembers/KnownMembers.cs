@@ -2,24 +2,24 @@ using System.Text.Json;
 
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>What a node remembers of the store, so that it finds it again.</summary>
-/// <param name="Voters">Their client addresses. A learner serves no client.</param>
-/// <param name="Version">The oldest etcd among the members; null: not seen yet.</param>
+/// <summary>The last known etcd members, saved so that the node can reconnect to the store.</summary>
+/// <param name="Voters">Client URLs of the voting members. Learners do not serve clients.</param>
+/// <param name="Version">The oldest etcd version among the members, or null if unknown.</param>
 public sealed record Remembered(string[] Voters, int Members, Version? Version)
 {
-    /// <summary>The store is yet to be begun, by this node. Once only: a node that has lost its data must not begin an empty one.</summary>
+    /// <summary>This node must bootstrap the store. Set only once, so that a node that lost its data does not create an empty store.</summary>
     public bool Founds { get; init; }
 
     /// <summary>This node's member was last seen as a voter.</summary>
     public bool Votes { get; init; }
 }
 
-/// <summary>The members as this node last saw them: written by whoever looks, read by every client of the store.</summary>
+/// <summary>The last observed etcd members. The reconciler writes them, and every store client reads them.</summary>
 public sealed class KnownMembers(StoreFolder folder)
 {
     private volatile Kept? kept;
 
-    /// <summary>Null: this process has not looked yet.</summary>
+    /// <summary>Null until this process has polled the members.</summary>
     public StoreReport? Report { get; set; }
 
     public Remembered Last => Read().Remembered;

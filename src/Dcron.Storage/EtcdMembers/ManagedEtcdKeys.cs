@@ -1,6 +1,6 @@
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>The settings of the etcd that the nodes run.</summary>
+/// <summary>Configuration keys of the etcd that the nodes manage.</summary>
 public static class ManagedEtcdKeys
 {
     public const string Section = "dcron.store.etcd";

@@ -1,27 +1,27 @@
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>A member of etcd, as one look has found it.</summary>
-/// <param name="Name">That of its node.</param>
-/// <param name="ClientUrl">Null: it was added, and has never run.</param>
+/// <summary>The observed state of an etcd member.</summary>
+/// <param name="Name">The name of the member's node.</param>
+/// <param name="ClientUrl">Null if the member was added but has never started.</param>
 public sealed record StoreMember(ulong Id, string Name, string PeerUrl, string? ClientUrl, bool Votes)
 {
-    /// <summary>It runs, and hears a leader.</summary>
+    /// <summary>The member is running and has a leader.</summary>
     public bool Answers { get; init; }
 
     public Version? Version { get; init; }
 
-    /// <summary>The fingerprint of its node's key in the cluster, as that node has noted it.</summary>
+    /// <summary>The fingerprint of the node's cluster key, as the node registered it in etcd.</summary>
     public string Key { get; init; } = "";
 
     public bool IsRevoked { get; init; }
 }
 
-/// <summary>One change of the members, or why there is none.</summary>
+/// <summary>The next membership change, or the reason to wait.</summary>
 internal abstract record MemberStep
 {
     public sealed record AddSelf : MemberStep;
 
-    /// <summary>This node is listed, and its etcd may start for the first time.</summary>
+    /// <summary>This node has been added as a member, so its etcd may start for the first time.</summary>
     public sealed record Start : MemberStep;
 
     public sealed record Promote(StoreMember Member) : MemberStep;
@@ -31,23 +31,20 @@ internal abstract record MemberStep
     public sealed record Wait(string Why) : MemberStep;
 }
 
-/// <summary>
-/// Who is a member of the store, and who votes. Pure. An even number of voters bears no more losses than one fewer and has one more to lose, so the
-/// last to come stays a learner until another comes. Nobody is removed for being away. etcd itself refuses what would cost it the majority.
-/// </summary>
+/// <summary>Pure rules for etcd membership. An even number of voters tolerates no more failures than one fewer, so the newest member stays a learner until another joins. Unreachable members are never removed automatically. etcd itself rejects changes that would lose quorum.</summary>
 internal static class MemberRules
 {
-    /// <summary>What any node may do for the store; null: nothing.</summary>
+    /// <summary>The next membership change that any node may make, or null if none is needed.</summary>
     public static MemberStep? Tend(IReadOnlyList<StoreMember> members)
     {
         var voters = members.Count(m => m.Votes);
         if (members.FirstOrDefault(m => m.IsRevoked && (!m.Votes || voters > 1)) is { } revoked) return new MemberStep.Remove(revoked, "its node was revoked");
-        // The only voter can go when another has taken over.
+        // A revoked sole voter can be removed only after a learner is promoted.
         var wanted = voters % 2 == 0 || members.Any(m => m.IsRevoked);
         return wanted && members.FirstOrDefault(m => m is { Votes: false, Answers: true }) is { } learner ? new MemberStep.Promote(learner) : null;
     }
 
-    /// <summary>Why a node must not be revoked now; null: it may. Its member ends with it, whether or not etcd has let it go.</summary>
+    /// <summary>Why the node must not be revoked yet, or null if it may be. Revocation stops its member, even if etcd has not removed it.</summary>
     public static string? AgainstRevoking(IReadOnlyList<StoreMember> members, string name)
     {
         if (!members.Any(m => m.Name == name && m is { Votes: true, Answers: true })) return null;
@@ -59,16 +56,13 @@ internal static class MemberRules
             + (isOnlyVoter ? "Start another scheduler node first so that it can take over the store." : $"Start or revoke {away} first.");
     }
 
-    /// <summary>
-    /// The next step of a node whose learner is listed under an old peer address; null: it has none. Before 3.5.31 and 3.6.12, updating a
-    /// learner makes etcd list it as a voter although it cannot vote, so the learner is removed and added again.
-    /// </summary>
+    /// <summary>The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31 and 3.6.12, an updated learner is listed as a voter although it cannot vote, so the learner is removed and added again.</summary>
     public static MemberStep? Relocate(IReadOnlyList<StoreMember> members, string name, string peerUrl) =>
         members.FirstOrDefault(m => m.Name == name && !m.Votes && m.PeerUrl != peerUrl) is { } learner
             ? new MemberStep.Remove(learner, "its address changed, so it will be added again")
             : null;
 
-    /// <summary>The next step of a node that has no data of etcd.</summary>
+    /// <summary>The next step for a node that has no etcd data.</summary>
     public static MemberStep Enter(IReadOnlyList<StoreMember> members, string name, string peerUrl)
     {
         if (members.FirstOrDefault(m => m.Name == name) is { } former)
@@ -85,7 +79,7 @@ internal static class MemberRules
                 $"{peerUrl} is already used by {other.Name}. Set {ManagedEtcdKeys.PeerPortKey}, or run 'dcron node revoke {other.Name}'");
         if (members.FirstOrDefault(m => !m.Answers) is { } away)
             return new MemberStep.Wait($"etcd cannot add a member while {away.Name} is unreachable. Start it, or run 'dcron node revoke {away.Name}'");
-        // etcd has one learner at a time.
+        // etcd allows only one learner at a time.
         return members.FirstOrDefault(m => !m.Votes) is { } learner ? new MemberStep.Promote(learner) : new MemberStep.AddSelf();
     }
 }

@@ -5,10 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>
-/// The store's authority, which is not the cluster's: etcd lets in whoever has a certificate of it, and executors must not. Each scheduler node has
-/// the key and signs for itself, so it needs nobody to come back, however long it was off.
-/// </summary>
+/// <summary>The store's CA. It is separate from the cluster's, because etcd accepts any certificate from it and executors must not have access. Each scheduler node holds the key and signs its own certificate, so it can return unaided after any downtime.</summary>
 public static class StoreCertificates
 {
     private const int AuthorityYears = 50;
@@ -29,8 +26,8 @@ public static class StoreCertificates
         return Pem(authority, key);
     }
 
-    /// <summary>Renews the certificate where it is missing, ends soon, or is of another address or authority. etcd reads it at each handshake.</summary>
-    /// <returns>The name of the authority, which etcd reads at its start only.</returns>
+    /// <summary>Renews the certificate if it is missing, expires soon, or is for another address or CA. etcd reloads it on every handshake.</summary>
+    /// <returns>The CA's subject name. etcd loads the CA only at startup.</returns>
     public static string Renew(StoreFolder folder, string host, DateTimeOffset now)
     {
         using var authority = TryRead(folder.Authority) ?? throw new StartException(
@@ -67,7 +64,7 @@ public static class StoreCertificates
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false));
 
-        // From the authority's beginning on: what was signed while this clock was ahead is good for the others all the same.
+        // Valid from the CA's start date, so that peers accept a certificate signed while this clock was ahead.
         var (from, last) = (new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter));
         var until = new DateTimeOffset(Math.Clamp((now + Lifetime).UtcTicks, (from + Lifetime).UtcTicks, last.UtcTicks), TimeSpan.Zero);
         using var certificate = request.Create(authority, from, until, RandomNumberGenerator.GetBytes(16));

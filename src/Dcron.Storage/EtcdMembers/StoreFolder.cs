@@ -3,17 +3,17 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>What a node keeps for its member of etcd, in <c>store</c> of its data folder.</summary>
+/// <summary>The files of the node's etcd member, in the <c>store</c> subdirectory of the data directory.</summary>
 public sealed class StoreFolder(string dataDir)
 {
     private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public string Root { get; } = Path.Combine(dataDir, "store");
 
-    /// <summary>Certificate and key of the store's authority; the same on all scheduler nodes.</summary>
+    /// <summary>The certificate and key of the store's CA, identical on all scheduler nodes.</summary>
     public string Authority => In("authority.pem");
 
-    /// <summary>The authority's certificate alone, as etcd wants it.</summary>
+    /// <summary>The CA certificate without its key, as etcd requires.</summary>
     public string Trusted => In("trusted.pem");
 
     /// <summary>This node's certificate and key in one file, so that a renewal is one rename.</summary>
@@ -31,7 +31,7 @@ public sealed class StoreFolder(string dataDir)
 
     public string Pid => In("etcd.pid");
 
-    /// <summary>Whether etcd knows by itself of which cluster it is a member.</summary>
+    /// <summary>Whether etcd has a write-ahead log, which identifies its cluster.</summary>
     public bool HasData => Directory.Exists(Path.Combine(Data, "member", "wal"));
 
     public ClientCertificateCache ClientCertificate { get; } = new();
@@ -49,7 +49,7 @@ public sealed class StoreFolder(string dataDir)
         return new FileStream(path, options);
     }
 
-    /// <summary>All of it or nothing, for this user alone.</summary>
+    /// <summary>Atomically writes a file that only this user can access.</summary>
     public static void Write(string path, string text)
     {
         using (var file = CreateFile(path + ".new"))
@@ -71,7 +71,7 @@ public sealed class StoreFolder(string dataDir)
         Directory.Delete(discarded, recursive: true);
     }
 
-    /// <exception cref="StartException">Neither init nor join has made it, or it is another user's.</exception>
+    /// <exception cref="StartException">The directory was not created by init or join, or belongs to another user.</exception>
     public void Require()
     {
         if (File.Exists(Authority) && File.Exists(Members)) return;
@@ -82,8 +82,8 @@ public sealed class StoreFolder(string dataDir)
             + "To restore a lost cluster, run 'dcrond store recover --snapshot FILE'.");
     }
 
-    /// <summary>Keeps every other dcrond away from this member.</summary>
-    /// <exception cref="StartException">Another has it.</exception>
+    /// <summary>Prevents another dcrond from using this member.</summary>
+    /// <exception cref="StartException">Another process holds the lock.</exception>
     public IDisposable Lock()
     {
         Require();

@@ -2,7 +2,7 @@ using Akka.Persistence.Etcd.Housekeeping;
 
 namespace Dcron.Storage.EtcdMembers;
 
-/// <summary>How the store is and what to do about it, for the log, the health check and <c>dcrond store status</c>.</summary>
+/// <summary>The store's status and remedy, for the log, the health check and <c>dcrond store status</c>.</summary>
 public sealed record StoreReport(string Text, bool Warns)
 {
     /// <summary>The store has no quorum.</summary>
@@ -36,17 +36,16 @@ public sealed record StoreReport(string Text, bool Warns)
         Warns: true) { IsDown = true };
 
     /// <summary>What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data is intact.</summary>
-    /// <param name="diskTrouble">Null: the disk has room.</param>
+    /// <param name="diskTrouble">Null if the disk has enough free space.</param>
     public static string CrashAdvice(string crash, string? diskTrouble, StoreFolder folder) =>
         diskTrouble is not null ? $"{diskTrouble} {crash}"
         : Array.Exists(["no space left", "disk quota"], sign => crash.Contains(sign, StringComparison.OrdinalIgnoreCase))
             ? $"{crash} Free up space on the disk of {folder.Root}."
             : $"{crash} Unless this node was revoked, stop dcrond, delete {folder.Data} and start it again to resync from the other members.";
 
-    /// <param name="trouble">Null: none.</param>
     public StoreReport And(string? trouble) => trouble is null ? this : this with { Text = $"{trouble} {Text}", Warns = true };
 
-    /// <summary>The plugin knows of sizes and alarms, but not of nodes. Without a quorum it only adds an error for each endpoint.</summary>
+    /// <summary>Adds the plugin's report of sizes and alarms. It is omitted without a quorum, when it only lists an error per endpoint.</summary>
     public EtcdHealth Over(EtcdHealth? plugin) => IsDown || plugin is null or { Condition: EtcdCondition.Healthy }
         ? new EtcdHealth(IsDown ? EtcdCondition.Unhealthy : Warns ? EtcdCondition.Degraded : EtcdCondition.Healthy, Text, plugin?.Members ?? [])
         : plugin with { Description = $"{Text} {plugin.Description}" };

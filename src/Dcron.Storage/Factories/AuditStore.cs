@@ -5,7 +5,7 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Factories;
 
-/// <summary>Keeps the audit where the journal is, not the history: a change waits for both, and so depends on no more servers than without it.</summary>
+/// <summary>Opens the audit log in the journal's database. A change waits for both writes, so auditing adds no dependency on another server.</summary>
 public static class AuditStore
 {
     public static IAuditStore Of(StorageOptions config) => config.Journal switch

@@ -10,12 +10,12 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Factories;
 
-/// <summary>Opens the history where the configuration says.</summary>
+/// <summary>Opens the configured history store.</summary>
 public static class HistoryStore
 {
     public static PackedHistory Of(StorageOptions config) => new(RowsOf(config), TimeProvider.System);
 
-    /// <summary>The history of a scheduler node, whose version stands for the format of the whole store.</summary>
+    /// <summary>Registers a scheduler node's history store, whose schema version marks the format of the whole store.</summary>
     public static IServiceCollection AddHistoryStore(this IServiceCollection services, StorageOptions config)
     {
         if (!config.IsScheduler) return services;
@@ -27,7 +27,7 @@ public static class HistoryStore
             TimeProvider.System));
     }
 
-    // A node that has left forgets the others one by one, which is not their consent.
+    // A node that has left drops the other members one by one, which must not count as their support for a new format.
     private static IEnumerable<IReadOnlySet<string>> RolesIn(Cluster cluster) =>
         cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
@@ -38,7 +38,7 @@ public static class HistoryStore
         { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
     };
 
-    // Earlier releases refuse to start on a damaged history, which is all that the mark is for. Watched crontabs would otherwise wait for it.
+    // Treats a corrupt history as upgraded, so that watched crontabs do not wait for it. The mark only locks out earlier releases, which refuse a corrupt history anyway.
     private sealed class FormatMark(IFormatMark history) : IFormatMark
     {
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)

@@ -5,10 +5,10 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Factories;
 
-/// <summary>Keeps the list of scheduler nodes where the journal is.</summary>
+/// <summary>Opens the membership table in the journal's database.</summary>
 public static class MemberStore
 {
-    /// <summary>Null: the node keeps none, since no other one can read its store, or it has none.</summary>
+    /// <summary>Null if the node has no store, or one that other nodes cannot read.</summary>
     public static IMemberStore? Of(StorageOptions config) =>
         !config.KeepsList ? null
         : config.Journal is { } sql ? new PostgreSqlMemberStore(sql.ConnectionString)

@@ -6,7 +6,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Storage.Formats;
 
-/// <summary>A <see cref="MemberList"/> as etcd and PostgreSQL keep it: JSON, to which members are only ever added.</summary>
+/// <summary>The JSON form of a <see cref="MemberList"/> in etcd and PostgreSQL. Properties may only be added.</summary>
 internal sealed record StoredList(string Cluster, string Name, long Number, IReadOnlyList<StoredNode> Members, IReadOnlyList<StoredChange> Changes)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
@@ -29,7 +29,7 @@ internal sealed record StoredList(string Cluster, string Name, long Number, IRea
     }
 }
 
-/// <param name="Process">Tells one process of the node from the next.</param>
+/// <param name="Process">Distinguishes successive processes of the same node.</param>
 internal sealed record StoredNode(long Process, string Name, string Address)
 {
     public static StoredNode Of(ListedNode node) => new(node.Process.Value, node.Name, node.Address);

@@ -4,13 +4,13 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Storage.Formats;
 
-/// <summary>What a run by hand was asked for with, as the history keeps it: JSON, to which members are only ever added.</summary>
+/// <summary>The JSON form of a manual run request in the history. Properties may only be added.</summary>
 internal sealed record StoredRequest(bool Forced, IReadOnlyDictionary<string, string>? Environment, IReadOnlyList<string>? Arguments, string? By = null, string? InPlaceOf = null)
 {
     public static string Write(RunRequest request) =>
         JsonSerializer.Serialize(new StoredRequest(request.Forced, request.Overrides.Environment, request.Overrides.Arguments, request.By, request.InPlaceOf));
 
-    /// <summary>The same without what was given for the run, and a word of that.</summary>
+    /// <summary>Replaces the request's overrides with a placeholder.</summary>
     public static string Shorten(string text)
     {
         var request = Read(text);

@@ -9,14 +9,14 @@ using Grpc.Net.Client;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Asks etcd about its members and changes them. Nothing is repeated here: whoever is refused looks again first.</summary>
-/// <param name="timeout">Of each request, including the TLS handshake; null: that of a running node, which asks again every second.</param>
+/// <summary>Queries and changes etcd's membership. It never retries, because a caller must reread the members after a rejection.</summary>
+/// <param name="timeout">Timeout per request, including the TLS handshake. The default suits a running node, which polls every second.</param>
 public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = null) : IDisposable
 {
-    /// <summary>A command asks only once, from a process that has just started, and its verdict may lead to a recovery.</summary>
+    /// <summary>Longer than the default, because a CLI command asks only once, from a cold process, and its result may prompt a recovery.</summary>
     public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
-    // Which node stands behind a peer address, as "name key". Beside the key prefix, which holds what the cluster has stored and no more.
+    // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster data.
     private const string Notes = "dcron-store/nodes/", EndOfNotes = "dcron-store/nodes0";
 
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
@@ -24,15 +24,15 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
 
     private readonly ConcurrentDictionary<string, GrpcChannel> channels = new();
 
-    // The voter that answered the last look.
+    // The voter that answered the last poll.
     private string serving = settings.ClientUrl;
 
-    /// <summary>Why the last look did not believe a member; null: it had no such trouble.</summary>
+    /// <summary>The certificate error of the last poll, or null if there was none.</summary>
     public string? Distrust { get; private set; }
 
     private Cluster.ClusterClient Cluster => new(To(serving));
 
-    /// <summary>The members by name; null: no majority of them answers.</summary>
+    /// <summary>The members sorted by name, or null if there is no quorum.</summary>
     public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
     {
         Distrust = null;
@@ -40,8 +40,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         {
             try
             {
-                // A member tells its list also when it is behind, but a read only when it is not. The notes that count are no older than the list:
-                // else a new member might be taken for the revoked one that had its address.
+                // A lagging member still returns its member list, but fails a linearizable read, so read first. Read the registrations again after the list, or a new member could be mistaken for a revoked one that had its address.
                 await ReadNotesAsync(url, cancel);
                 serving = url;
                 var listed = await Cluster.MemberListAsync(new MemberListRequest(), Soon(cancel));
@@ -60,7 +59,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         return null;
     }
 
-    /// <summary>Null: it does not answer.</summary>
+    /// <summary>Null if the member does not respond.</summary>
     public async Task<StatusResponse?> StatusAsync(string url, CancellationToken cancel)
     {
         try
@@ -96,7 +95,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         foreach (var channel in channels.Values) channel.Dispose();
     }
 
-    // gRPC holds a deadline against the machine's clock.
+    // gRPC compares deadlines with the system clock.
     public static CallOptions Within(TimeSpan time, CancellationToken cancel) =>
         new(deadline: (TimeProvider.System.GetUtcNow() + time).UtcDateTime, cancellationToken: cancel);
 
@@ -131,7 +130,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         {
             SslOptions = StoreCertificates.OfClient(settings.Folder),
             ConnectTimeout = timeout ?? DefaultTimeout,
-            // A connection to a machine that lost its power stays open, and would be asked in vain long after that is back.
+            // A connection to a machine that lost power stays open, and would keep failing long after the machine is back.
             PooledConnectionLifetime = TimeSpan.FromSeconds(30),
             UseProxy = false,
         },

@@ -7,7 +7,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>What an operator of etcd does from time to time: a snapshot a day, giving back free pages, an eye on the disk.</summary>
+/// <summary>Routine etcd maintenance: daily snapshots, defragmentation and disk space checks.</summary>
 public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, EtcdAdmin admin, ILogger log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
@@ -16,14 +16,14 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     public static string[] SnapshotsIn(StoreFolder folder) =>
         Directory.Exists(folder.Snapshots) ? [.. Directory.GetFiles(folder.Snapshots, "????-??-??.db").Order(StringComparer.Ordinal)] : [];
 
-    /// <summary>A member serves nobody while it defragments, so each has its own ten minutes. A lock could not be written where it is needed most.</summary>
+    /// <summary>Defragmentation blocks a member, so members take turns in ten-minute windows. A lock would not work, because a full store rejects writes.</summary>
     public static bool IsTurnOf(int member, int members, DateTimeOffset now)
     {
         var minute = now.ToUnixTimeSeconds() / 60;
         return members == 1 || (minute / 10 % members == member && minute % 10 < 5);
     }
 
-    /// <summary>Null: there is room.</summary>
+    /// <summary>Null if the disk has enough free space.</summary>
     public string? DiskTrouble()
     {
         var disk = new DriveInfo(settings.Folder.Root);
@@ -32,7 +32,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             : null;
     }
 
-    /// <summary>Takes today's, unless it is there. A learner gives none, so its node asks a voter.</summary>
+    /// <summary>Takes today's snapshot unless it exists. Learners cannot serve snapshots, so their nodes fetch one from a voter.</summary>
     public async Task SnapshotAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
         var file = Path.Combine(settings.Folder.Snapshots, $"{now.UtcDateTime:yyyy-MM-dd}.db");
@@ -57,7 +57,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         log.Information("Saved a store snapshot to {File:l}", file);
     }
 
-    /// <summary>etcd holds its quota against the size of its file, which never shrinks by itself; and its alarm stays until somebody ends it.</summary>
+    /// <summary>etcd's quota applies to the file size, which only defragmentation reduces. The NOSPACE alarm must also be cleared explicitly.</summary>
     public async Task DefragmentAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
         var voters = members.Where(m => m.Votes).ToList();
@@ -68,7 +68,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         var alarmed = status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal));
         var size = status.DbSize;
         var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.Answers) && IsTurnOf(place, voters.Count, now);
-        // Without writes etcd does not count anew what is in use.
+        // etcd updates the in-use size only on writes, which the alarm blocks.
         if (size > quota / 2 && (alarmed || isDue))
         {
             await own.DefragmentAsync(new DefragmentRequest(), options);
@@ -77,13 +77,13 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         }
 
         if (!alarmed || size > quota * 0.8) return;
-        // Also those of others, who may be gone. Who is still full raises it again.
+        // Clear other members' alarms too, since they may be gone. A member that is still full raises its alarm again.
         foreach (var alarm in (await own.AlarmAsync(new AlarmRequest(), options)).Alarms.Where(a => a.Alarm == AlarmType.Nospace))
             await own.AlarmAsync(
                 new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm }, options);
     }
 
-    // The last message is the hash of all before it.
+    // The stream's last message is the SHA-256 hash of the preceding data.
     private async Task FetchAsync(string url, string path, CancellationToken cancel)
     {
         await using var file = StoreFolder.CreateFile(path);

@@ -6,15 +6,15 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>What the store has to know of the cluster's certificates.</summary>
-/// <param name="OwnKey">The fingerprint by which this node would be revoked; empty: it has none.</param>
+/// <summary>The store's view of revoked cluster certificates.</summary>
+/// <param name="OwnKey">Returns this node's key fingerprint, or an empty string if it has none.</param>
 public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevoked)
 {
     public static Revocations Of(StorageOptions config) => config.Trust is { } trust
         ? new(() => NodeKeys.Of(trust.Certificate), key => trust.Present.Cluster.WithKey(key)?.RevokedAt is not null)
         : new(() => "", _ => false);
 
-    /// <summary>Why the store cannot do without a node now; null: it can, or the asked node runs no member and cannot tell.</summary>
+    /// <summary>Why the store cannot lose the node yet. Null if it can, or if the local node runs no etcd member.</summary>
     public static async Task<string?> ObjectionAsync(StorageOptions asked, string name, CancellationToken cancel)
     {
         if (asked.Etcd?.Managed is not { } settings) return null;
@@ -25,10 +25,7 @@ public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevok
     }
 }
 
-/// <summary>
-/// Looks at the members and takes the step that <see cref="MemberRules"/> asks for. Every scheduler node does, and keeps nothing between two looks:
-/// so whatever is cut short by a crash is finished by the next look of any of them.
-/// </summary>
+/// <summary>Polls the members and applies the step that <see cref="MemberRules"/> returns. It runs statelessly on every scheduler node, so any node's next poll completes a change that a crash interrupted.</summary>
 internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings settings, EtcdAdmin admin, Revocations revocations, ILogger log)
 {
     /// <summary>This node has asked to remove its own learner. Its data is obsolete once the member list no longer has it.</summary>
@@ -36,7 +33,7 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
 
     public bool IsRevoked => revocations.OwnKey() is { Length: > 0 } key && revocations.IsRevoked(key);
 
-    /// <summary>Null: no majority answers.</summary>
+    /// <summary>Null if there is no quorum.</summary>
     public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
     {
         if (await admin.LookAsync(cancel) is not { } members) return null;
@@ -45,8 +42,8 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
         return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && revocations.IsRevoked(m.Key) })];
     }
 
-    /// <param name="enters">This node has no data of etcd.</param>
-    /// <returns>The step that was taken, or why it was not; null: there is nothing to do.</returns>
+    /// <param name="enters">True if this node has no etcd data and must join.</param>
+    /// <returns>The step taken or the reason to wait. Null if there is nothing to do.</returns>
     public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool enters, CancellationToken cancel)
     {
         var (key, belongs) = (revocations.OwnKey(), !IsRevoked);

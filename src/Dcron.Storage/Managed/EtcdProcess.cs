@@ -8,13 +8,13 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>The process of this node's member: how it is called, and what it said last.</summary>
-/// <param name="authority">Its name. A process that was started under another one is of no use.</param>
+/// <summary>Starts, adopts and stops this node's etcd process, and reads its log.</summary>
+/// <param name="authority">The CA's subject name. A process that was started with another CA cannot be adopted.</param>
 public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, string authority)
 {
     private const int LongestLog = 8 * 1024 * 1024;
 
-    // A leader hands over first, and waits for that in vain where all stop together. What it has answered is on the disk anyway.
+    // A stopping leader waits to transfer leadership, which hangs if all members stop together. Acknowledged writes are already on disk.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
     private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
@@ -25,7 +25,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
 
     private StoreFolder Folder => settings.Folder;
 
-    /// <exception cref="StartException">With the key to change.</exception>
+    /// <exception cref="StartException">A port is unavailable. The message names the setting to change.</exception>
     public static void CheckPorts(StorageOptions config)
     {
         var (settings, address) = (ManagedEtcdSettings.Of(config), PortCheck.RemotingAddress(config.RemotingHost));
@@ -42,10 +42,10 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
         }
     }
 
-    /// <summary>Ends what a crashed dcrond has left.</summary>
+    /// <summary>Stops an etcd process that a crashed dcrond left running.</summary>
     public static Task StopLeftAsync(StoreFolder folder) => SidecarProcess.Find(folder.Pid)?.StopAsync(Grace, TimeProvider.System) ?? Task.CompletedTask;
 
-    /// <summary>Takes over what a crashed dcrond has left, if it runs as it would be started now; else ends it.</summary>
+    /// <summary>Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops it.</summary>
     public async Task<bool> AdoptAsync()
     {
         running = SidecarProcess.Find(Folder.Pid);
@@ -54,7 +54,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
         return false;
     }
 
-    /// <param name="more">How it finds its cluster, where its data does not say so.</param>
+    /// <param name="more">Bootstrap arguments, for when the data directory does not identify the cluster.</param>
     public void Start(string data, params string[] more)
     {
         var arguments = Arguments(data);
@@ -66,7 +66,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
 
     public Task StopAsync() => running?.StopAsync(Grace, TimeProvider.System) ?? Task.CompletedTask;
 
-    /// <summary>Why it has ended, as far as its log tells.</summary>
+    /// <summary>Extracts the reason for the exit from etcd's log.</summary>
     public string LastWords()
     {
         using var file = OpenLog();
@@ -86,7 +86,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
         }
     }
 
-    /// <summary>etcd 3.4 cannot do that by itself. It appends, so the file may be emptied under it.</summary>
+    /// <summary>etcd 3.4 cannot rotate its log. It opens the file for appending, so truncation is safe.</summary>
     public void RotateLog()
     {
         using var file = OpenLog();
@@ -110,11 +110,11 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
             "--client-cert-auth", $"--trusted-ca-file={Folder.Trusted}", $"--cert-file={Folder.Certificate}", $"--key-file={Folder.Certificate}",
             "--peer-client-cert-auth", $"--peer-trusted-ca-file={Folder.Trusted}",
             $"--peer-cert-file={Folder.Certificate}", $"--peer-key-file={Folder.Certificate}",
-            // Behind NAT, or with several addresses, a member calls from another one than its certificate names.
+            // Behind NAT or on a multi-homed host, a peer's source address differs from the one in its certificate.
             $"--{(program.Version < new Version(3, 6) ? "experimental-" : "")}peer-skip-client-san-verification",
-            // A member that was cut off does not depose the leader when it is back.
+            // Prevents a member that returns from a partition from forcing an election.
             "--pre-vote",
-            // So many writes stay in memory; 3.4 and 3.5 would keep ten times as many, outputs among them.
+            // Limits the writes held in memory, which include job output. etcd 3.4 and 3.5 default to ten times as many.
             "--snapshot-count=10000",
             $"--quota-backend-bytes={config.Etcd!.Settings.Quota}", "--enable-grpc-gateway=false",
             "--logger=zap", $"--log-outputs={(OperatingSystem.IsWindows() ? Path.GetFileName(Folder.Log) : "stderr")}",

@@ -11,13 +11,13 @@ public sealed partial record EtcdProgram(string File, Version Version)
     private const string Install = "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
         + $"'dnf install etcd'; macOS: 'brew install etcd'; otherwise https://etcd.io), or set its path in {ManagedEtcdKeys.ProgramKey}.";
 
-    // The first that knows learners.
+    // The first version that supports learners.
     private static readonly Version Oldest = new(3, 4);
 
     // Earlier releases of 3.5 can keep removed members in their database, which come back under 3.6.
     private static readonly Version SafeBefore36 = new(3, 5, 26);
 
-    /// <exception cref="StartException">There is none that will do.</exception>
+    /// <exception cref="StartException">No suitable etcd was found.</exception>
     public static async Task<EtcdProgram> FindAsync(string name)
     {
         var file = Locate(name) ?? throw Unfit($"This node uses etcd as its store, but the executable '{name}' was not found. {Install}");
@@ -32,7 +32,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
     /// <summary>The version that a member reports, without a pre-release suffix.</summary>
     public static Version? VersionOf(string text) => Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
 
-    /// <summary>Without what the environment says to some other etcd, to systemd, or about the way out: members are neighbours.</summary>
+    /// <summary>Removes etcd, Dcron, systemd and proxy variables from the environment. Members connect to each other directly.</summary>
     public static ProcessStartInfo Call(string file, IEnumerable<string> arguments)
     {
         var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };
@@ -40,8 +40,8 @@ public sealed partial record EtcdProgram(string File, Version Version)
         return call;
     }
 
-    /// <param name="store">Of the store that this one is to join; null: not known.</param>
-    /// <exception cref="StartException">The two do not work together.</exception>
+    /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
+    /// <exception cref="StartException">The versions are incompatible.</exception>
     public void CheckFits(Version? store)
     {
         if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1)) return;
@@ -49,18 +49,18 @@ public sealed partial record EtcdProgram(string File, Version Version)
             + $"a new member needs that version or the next minor release. Install it from https://etcd.io and set its path in {ManagedEtcdKeys.ProgramKey}.");
     }
 
-    /// <param name="oldest">The oldest etcd among the members; null: not known.</param>
-    /// <returns>Null: this program is a safe upgrade from it.</returns>
+    /// <param name="oldest">The oldest etcd version among the members, or null if unknown.</param>
+    /// <returns>Null if the upgrade is safe.</returns>
     public string? UpgradeWarning(Version? oldest) => Version >= new Version(3, 6) && oldest is { Major: 3, Minor: 5 } && oldest < SafeBefore36
         ? $"{File} is etcd {Version}, but a member was last seen with etcd {oldest}. Upgrade every member to {SafeBefore36} or a later 3.5 release "
             + "before 3.6, or removed members can reappear and break the quorum."
         : null;
 
-    /// <summary>Makes the data folder of a new store from a snapshot, by the tool that comes with etcd.</summary>
-    /// <exception cref="StartException">There is no such tool, or it refuses the file.</exception>
+    /// <summary>Restores a snapshot into a new data directory with etcdutl or etcdctl.</summary>
+    /// <exception cref="StartException">Neither tool is installed, or the snapshot was rejected.</exception>
     public async Task RestoreAsync(string snapshot, IEnumerable<string> arguments)
     {
-        // From 3.6 on only the first can.
+        // From etcd 3.6, only etcdutl can restore.
         string[] names = ["etcdutl", "etcdctl"];
         var tool = names.Select(n => Path.Combine(Path.GetDirectoryName(File)!, n)).Concat(names).Select(Locate).FirstOrDefault(f => f is not null)
             ?? throw Unfit("This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client').");

@@ -7,10 +7,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>
-/// This node's member of the cluster's own etcd, from before the actors start until after they have ended, through every rejoin. The node needs a
-/// majority of the members, not its own: while that one is joining or broken it works with the others.
-/// </summary>
+/// <summary>Supervises this node's etcd member. It starts before the actor system and outlives it, including rejoins. The node needs only a quorum, so it uses the other members while its own is joining or broken.</summary>
 public sealed class ManagedEtcd : IAsyncDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
@@ -18,7 +15,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UpkeepEvery = TimeSpan.FromMinutes(1);
 
-    // Elections, and the five seconds for which etcd wants to have heard all members before it takes another, are nobody's trouble.
+    // Long enough to ignore elections, and the five seconds of full connectivity that etcd requires before it adds a member.
     private static readonly TimeSpan Usual = TimeSpan.FromSeconds(8);
 
     private readonly StorageOptions config;
@@ -54,8 +51,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         loops = Task.WhenAll(RepeatAsync(SuperviseProcessAsync), RepeatAsync(WatchMembersAsync), RepeatAsync(KeepUpAsync));
     }
 
-    /// <summary>Null: this node runs no etcd.</summary>
-    /// <exception cref="StartException">It cannot; the message says what to do.</exception>
+    /// <summary>Returns null if this node runs no etcd.</summary>
+    /// <exception cref="StartException">etcd cannot start. The message gives the remedy.</exception>
     public static async Task<ManagedEtcd?> StartAsync(StorageOptions config, Revocations revocations, ILogger log, TimeProvider clock)
     {
         if (config.Etcd?.Managed is not { } settings) return null;
@@ -80,10 +77,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Does it once the store serves, however long that takes: nodes that gave up would take their members along, and after a power cut three of
-    /// them might never meet.
-    /// </summary>
+    /// <summary>Runs the work once the store is available, with no timeout. A node that gave up would stop its member, so after a power outage a quorum might never form.</summary>
     public async Task<T> WhenItServesAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         while (true)
@@ -127,7 +121,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             + $"second scheduler node if there is one, or run 'dcrond store recover --snapshot FILE' with a snapshot from {settings.Folder.Snapshots}.");
     }
 
-    /// <param name="round">Says when the next one is due.</param>
+    /// <param name="round">Returns the delay until the next round.</param>
     private async Task RepeatAsync(Func<Task<TimeSpan>> round)
     {
         string? told = null;
@@ -186,7 +180,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
 
     private async Task<TimeSpan> WatchMembersAsync()
     {
-        // Asked before the look: a member that starts meanwhile must not be taken for one that has lost its data.
+        // Evaluate before polling, so that a member that starts meanwhile is not mistaken for one that lost its data.
         var enters = firstStart is null && process.Pid is null && !settings.Folder.HasData && !settings.Known.Last.Founds;
         if ((members = await keeper.LookAsync(stopping.Token)) is not { } seen)
         {
@@ -203,7 +197,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (keeper.Own(seen) is { Answers: true }) processTrouble = null;
 
         var hindrance = step is MemberStep.Wait wait && clock.GetElapsedTime(unhindered) > Usual ? $"A store membership change is blocked: {wait.Why}." : null;
-        // Advice that is given only while the others are a majority, and so have all that there is.
+        // Suggest deleting the data only here, where the other members have quorum and therefore all the data.
         var broken = processTrouble is { } trouble && settings.Folder.HasData && keeper.Own(seen) is not { IsRevoked: true }
             ? StoreReport.CrashAdvice(trouble, upkeep.DiskTrouble(), settings.Folder)
             : processTrouble;
@@ -234,7 +228,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         return Pace;
     }
 
-    // A revoked node ends at once. Where the others are no majority without it, they could never remove it.
+    // A revoked node stops immediately. It must leave first, because the others may have no quorum to remove it afterwards.
     private async Task LeaveIfRevokedAsync()
     {
         using var patience = new CancellationTokenSource(2 * Usual, clock);

@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>Makes a stopped node the only member of its store, where the majority is gone for good. It works on a copy, and keeps what was there.</summary>
+/// <summary>Makes a stopped node the store's only member after a permanent loss of quorum. It works on a copy and keeps the original data.</summary>
 public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvider clock)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
@@ -19,9 +19,9 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private string Work => Folder.Data + ".new";
 
-    /// <param name="snapshot">Null: from the member's own data.</param>
-    /// <param name="agrees">Asked before anything is changed.</param>
-    /// <exception cref="StartException">Nothing is changed; the message says why.</exception>
+    /// <param name="snapshot">Null to recover from the member's own data.</param>
+    /// <param name="agrees">Asks for confirmation before anything is changed.</param>
+    /// <exception cref="StartException">The recovery failed, and nothing was changed.</exception>
     public async Task RunAsync(string? snapshot, Func<string, bool> agrees, CancellationToken cancel)
     {
         if (snapshot is not null && !File.Exists(snapshot)) throw Missing(snapshot);
@@ -42,7 +42,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
         await EtcdProcess.StopLeftAsync(Folder);
         EtcdProcess.CheckPorts(config);
-        // etcd cannot make a learner the only member, but its database is as good as a snapshot.
+        // etcd cannot make a learner the only member, but a learner's database can be restored like a snapshot.
         var restores = snapshot is not null || !settings.Known.Last.Votes;
         try
         {
@@ -50,9 +50,9 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             if (restores) await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
             else CopyData();
             await TryAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
-            // To etcd this is another cluster. A former member that comes back must not write now to this one and now to its own.
+            // A restore creates a new etcd cluster. A new CA stops a returning former member from writing to both clusters.
             if (restores) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-            // First, so that no crash leaves the older data without it.
+            // Record the restore first, so that a crash cannot leave the older data in place without the notice.
             Options.Record(config, clock.GetUtcNow());
             Switch(program);
         }
@@ -65,7 +65,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     private StartException Missing(string source) =>
         new(NodeExitCode.Store, $"{source} does not exist. Specify a snapshot with --snapshot; this node keeps snapshots in {Folder.Snapshots}.");
 
-    // A replacement machine has only the snapshot. The member does not found a store, so the node cannot start empty if the recovery fails.
+    // A replacement machine has only the snapshot. The bootstrap flag stays off, so the node cannot start empty if the recovery fails.
     private void CreateMissingFiles()
     {
         StoreFolder.Create(Folder.Root);
@@ -84,7 +84,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             + "To restore a snapshot, stop all scheduler nodes first.");
     }
 
-    // A store that is slow, or in an election, answers no look either, and a recovery would throw its members out for good.
+    // A slow store, or one in an election, also fails the poll. A recovery would then remove its healthy members permanently.
     private async Task<bool> MostListenAsync(CancellationToken cancel)
     {
         var voters = settings.Known.Voters;
@@ -156,7 +156,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         if (members.Any(m => m.Votes && m.Id != own.Header.MemberId)) return false;
         try
         {
-            // etcd forces out the other voters, but leaves a learner that has been there for long.
+            // --force-new-cluster removes the other voters, but not a long-standing learner.
             foreach (var learner in members.Where(m => !m.Votes)) await admin.RemoveAsync(learner, cancel);
             return members is [{ Answers: true }];
         }

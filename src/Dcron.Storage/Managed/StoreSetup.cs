@@ -5,16 +5,13 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>
-/// The store's part in <c>init</c> and <c>join</c>. Neither talks to etcd: they hand over a grant, with which the node makes itself a member when
-/// it starts. So a node that joins and never starts costs the store nothing.
-/// </summary>
+/// <summary>Sets up the store for <c>init</c> and <c>join</c>. Neither contacts etcd: they save a grant, with which the node adds itself as a member at startup. A node that joins but never starts therefore does not affect the store.</summary>
 public static class StoreSetup
 {
-    /// <summary>The grant of a cluster's first node.</summary>
+    /// <summary>Creates the grant for a cluster's first node.</summary>
     public static string Found() => JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
 
-    /// <summary>The grant for a scheduler node that joins this one; secret. Null: the cluster runs no etcd of its own.</summary>
+    /// <summary>Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own etcd.</summary>
     public static string? GrantOf(StorageOptions own) => own.Etcd?.Managed is { } settings
         ? JsonSerializer.Serialize(new Grant(File.ReadAllText(settings.Folder.Authority), settings.Known.Last with { Founds = false, Votes = false }))
         : null;
@@ -22,8 +19,8 @@ public static class StoreSetup
     /// <exception cref="StartException">This machine cannot run the member.</exception>
     public static Task CheckAsync(StorageOptions toBe, string grant) => CheckAsync(toBe, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
 
-    /// <summary>The same before an invitation is spent, and so without the grant.</summary>
-    /// <param name="store">Of the etcd that is joined; null: not known.</param>
+    /// <summary>Runs the checks without a grant, before the invitation is used up.</summary>
+    /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
     public static async Task CheckAsync(StorageOptions toBe, bool joins, Version? store)
     {
         var settings = ManagedEtcdSettings.Of(toBe);
@@ -34,7 +31,7 @@ public static class StoreSetup
         EtcdProcess.CheckPorts(toBe);
     }
 
-    /// <returns>What to tell whoever sets the node up.</returns>
+    /// <returns>A message for the operator.</returns>
     public static string Write(StorageOptions toBe, string grant)
     {
         var (settings, (authority, store)) = (ManagedEtcdSettings.Of(toBe), Read(grant));
@@ -53,6 +50,6 @@ public static class StoreSetup
 
     private static Grant Read(string grant) => JsonSerializer.Deserialize<Grant>(grant)!;
 
-    /// <param name="Store">Null: there is none yet.</param>
+    /// <param name="Store">Null if the store does not exist yet.</param>
     private sealed record Grant(string Authority, Remembered? Store);
 }

@@ -4,13 +4,13 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Dcron.Storage.Options;
 
-/// <summary>What a node keeps in etcd, and how it reaches it.</summary>
-/// <param name="HistoryMaxBytes">Beyond this the oldest history goes, of whatever job.</param>
+/// <summary>The node's etcd connection settings, and which data it stores there.</summary>
+/// <param name="HistoryMaxBytes">Above this size, the oldest history across all jobs is deleted.</param>
 public sealed record EtcdStore(EtcdSettings Settings, bool HasJournal, bool HasHistory, long HistoryMaxBytes)
 {
     public const string Section = "akka.persistence.etcd";
 
-    /// <summary>Null: somebody else runs this etcd.</summary>
+    /// <summary>Null for an external etcd.</summary>
     public ManagedEtcdSettings? Managed { get; init; }
 
     /// <exception cref="ConfigurationException">A setting of the section is wrong; the message names it.</exception>

@@ -3,8 +3,8 @@ using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Storage.Options;
 
-/// <summary>How this node runs its member of the cluster's own etcd: <c>dcron.store.etcd</c>.</summary>
-/// <param name="Host">By which the other nodes reach this one.</param>
+/// <summary>The <c>dcron.store.etcd</c> settings of this node's managed etcd member.</summary>
+/// <param name="Host">The address at which other nodes reach this one.</param>
 public sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, string Host, int ClientPort, int PeerPort, int Snapshots)
 {
     public KnownMembers Known { get; } = new(Folder);
@@ -20,7 +20,7 @@ public sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, str
         NodeExitCode.Configuration,
         $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir.");
 
-    /// <summary>Leads a client to whoever votes at the time, with the certificate of the time.</summary>
+    /// <summary>Configures a client to always use the current voters and the current certificate.</summary>
     public EtcdSettings Lead(EtcdSettings client) => client with
     {
         Client = new() { Endpoints = () => Known.Voters, ConfigureHandler = handler => handler.SslOptions = StoreCertificates.OfClient(Folder) },

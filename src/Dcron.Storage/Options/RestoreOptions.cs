@@ -12,7 +12,7 @@ public sealed record RestoreOptions(bool CatchUp = false, bool Paused = false)
         + (Paused ? " All jobs stay paused until you run 'dcron cluster resume'." : " Jobs will run as soon as the node starts, unless you add --paused.");
 
     /// <summary>Takes effect when this node next becomes the active scheduler.</summary>
-    /// <exception cref="StartException">The node never does.</exception>
+    /// <exception cref="StartException">This is not a scheduler node.</exception>
     public void Record(StorageOptions config, DateTimeOffset now)
     {
         if (!config.IsScheduler || !Directory.Exists(config.DataDir) || RollbackFile.Of(config.DataDir, config.Name) is not { } file)

@@ -4,7 +4,7 @@ using Dcron.Actors.Trust;
 namespace Dcron.Storage.Options;
 
 /// <summary>Where a node keeps its journal, history and audit log.</summary>
-/// <param name="Name">Of the node.</param>
+/// <param name="Name">The node's name.</param>
 /// <param name="Hocon">The configuration of the Akka.Persistence plugins.</param>
 public sealed record StorageOptions(string Name, string DataDir, string RemotingHost, Config Hocon)
 {
@@ -14,13 +14,13 @@ public sealed record StorageOptions(string Name, string DataDir, string Remoting
     /// <summary>The store holds the membership table.</summary>
     public required bool KeepsList { get; init; }
 
-    /// <summary>Null: journal and snapshots are in etcd.</summary>
+    /// <summary>Null if the journal and snapshots are in etcd.</summary>
     public required SqlStore? Journal { get; init; }
 
-    /// <summary>Null: the history is in etcd.</summary>
+    /// <summary>Null if the history is in etcd.</summary>
     public required SqlStore? History { get; init; }
 
-    /// <summary>Null: nothing is in etcd.</summary>
+    /// <summary>Null if etcd is not used.</summary>
     public required EtcdStore? Etcd { get; init; }
 
     /// <summary>Null in a cluster without certificates.</summary>

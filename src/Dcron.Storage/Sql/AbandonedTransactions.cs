@@ -5,11 +5,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// A node that vanishes or freezes within a transaction keeps its locks until PostgreSQL finds out, which takes two hours by default; whoever takes
-/// over waits for them. So scheduler nodes end a session of Dcron's own that has gone silent and is in the way of another. PostgreSQL's timeout for idle
-/// transactions would not do: it misses a statement that was half sent, and poolers refuse the option that sets it.
-/// </summary>
+/// <summary>Terminates idle Dcron sessions that block other Dcron sessions. A node that dies or freezes in a transaction otherwise holds its locks for two hours by default, which delays failover. PostgreSQL's idle transaction timeout is not enough: it misses partly sent statements, and connection poolers reject the option.</summary>
 public sealed class AbandonedTransactions : IAsyncDisposable
 {
     private const string Statement = """
@@ -27,7 +23,7 @@ public sealed class AbandonedTransactions : IAsyncDisposable
     private readonly CancellationTokenSource stop = new();
     private readonly Task watching;
 
-    /// <param name="silentFor">Null: five seconds, which is less than it takes to find a node silent.</param>
+    /// <param name="silentFor">Defaults to five seconds, which is less than failure detection takes.</param>
     public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? silentFor = null)
     {
         SqlStore?[] stores = config.IsScheduler ? [config.Journal, config.History] : [];
@@ -44,7 +40,7 @@ public sealed class AbandonedTransactions : IAsyncDisposable
 
     private async Task WatchAsync(string connectionString, TimeSpan silentFor, ILogger log)
     {
-        // A pool of its own: all connections of another may be waiting for that very lock.
+        // Use a separate pool, because all connections of a shared pool may be waiting for the lock.
         await using var database = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connectionString)
         {
             MinPoolSize = 0, MaxPoolSize = 1, Timeout = 2, CommandTimeout = 2, CancellationTimeout = -1,
@@ -59,7 +55,7 @@ public sealed class AbandonedTransactions : IAsyncDisposable
             }
             catch (Exception e) when (e is DbException or TimeoutException or IOException or System.Net.Sockets.SocketException)
             {
-                // That the store is away is said by those who need it.
+                // Store outages are reported by the components that use the store.
                 if (hasComplained || e is not PostgresException { IsTransient: false }) continue;
                 hasComplained = true;
                 log.Warning("Cannot terminate PostgreSQL transactions left open by dead nodes, which may delay a failover: {Reason:l}", e.Message);

@@ -4,10 +4,7 @@ using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Counts executions by due time. The database only lists the attempts of each second from its index: grouping them by execution there takes
-/// eight times as long. Executions whose attempts ended differently are few, and are read in full.
-/// </summary>
+/// <summary>Counts executions by due time. The database only lists each second's attempts from its index, because grouping by execution in SQL is eight times slower. The few executions with mixed outcomes are read in full.</summary>
 internal sealed class HistoryCounts
 {
     // Two lists in the same order: executions, and the values that Attempt.Parse reads.
@@ -72,7 +69,7 @@ internal sealed class HistoryCounts
         static ExecutionId IdOf(string[] name, long due) => new(JobId.Of(name[0]), DateTimeOffset.FromUnixTimeSeconds(due), name.ElementAtOrDefault(1) ?? "");
     }
 
-    // The attempts of an execution have to be neighbours. They are if the database has used the index, which SQL does not promise.
+    // An execution's attempts must be adjacent. An index scan returns them that way, but SQL does not guarantee it.
     private void Read(long due, string names, ReadOnlySpan<char> values)
     {
         attempts.Clear();
@@ -90,15 +87,12 @@ internal sealed class HistoryCounts
         if (!isSorted) attempts.Sort((a, b) => names.AsSpan(a.Name).SequenceCompareTo(names.AsSpan(b.Name)));
     }
 
-    /// <summary>One attempt, or several of one execution. Instants in Unix milliseconds.</summary>
-    /// <param name="Outcome">Null: they ended differently.</param>
-    /// <param name="ToStart">Only of attempts that have started.</param>
+    /// <summary>One attempt, or several merged attempts of an execution. Times are Unix milliseconds.</summary>
+    /// <param name="Outcome">Null if the outcomes differ.</param>
+    /// <param name="ToStart">The planned start. Set only for attempts that started.</param>
     private readonly record struct Attempt(Range Name, Outcome? Outcome, long? Started, long? ToStart, bool IsBackfill)
     {
-        /// <param name="text">
-        /// Eight times the lateness plus the outcome; then <c>+</c> and the planned delay, if there is one. Where that cannot say all:
-        /// <c>outcome:started:to_start:trigger</c>.
-        /// </param>
+        /// <param name="text">Usually <c>8 * lateness + outcome</c>, followed by <c>+delay</c> if a delay was planned. Otherwise <c>outcome:started:to_start:trigger</c>.</param>
         public static Attempt Parse(Range name, ReadOnlySpan<char> text, long due)
         {
             var mark = text.IndexOfAny('+', ':');
