@@ -67,11 +67,11 @@ internal static class MemberRules
     {
         if (members.FirstOrDefault(m => m.Name == name) is { } former)
         {
-            // One that has run before has promised things that are gone with its data: it cannot just go on.
-            return former is { ClientUrl: null, Votes: false, IsRevoked: false } && former.PeerUrl == peerUrl ? new MemberStep.Start()
-                : former is { Answers: true, IsRevoked: false } ? new MemberStep.Wait(
-                    $"another member named {name} is running at {former.PeerUrl}. Stop that node")
-                : new MemberStep.Remove(former, "this node replaces it");
+            if (former is { ClientUrl: null, Votes: false, IsRevoked: false } && former.PeerUrl == peerUrl) return new MemberStep.Start();
+            if (former is { Answers: true, IsRevoked: false })
+                return new MemberStep.Wait($"another member named {name} is running at {former.PeerUrl}. Stop that node");
+            // A member that has run before lost its Raft state with its data, so it must be replaced.
+            return new MemberStep.Remove(former, "this node replaces it");
         }
 
         if (members.FirstOrDefault(m => m.PeerUrl == peerUrl) is { } other)

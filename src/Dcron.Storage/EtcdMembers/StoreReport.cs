@@ -37,16 +37,21 @@ public sealed record StoreReport(string Text, bool Warns)
 
     /// <summary>What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data is intact.</summary>
     /// <param name="diskTrouble">Null if the disk has enough free space.</param>
-    public static string CrashAdvice(string crash, string? diskTrouble, StoreFolder folder) =>
-        diskTrouble is not null ? $"{diskTrouble} {crash}"
-        : Array.Exists(["no space left", "disk quota"], sign => crash.Contains(sign, StringComparison.OrdinalIgnoreCase))
-            ? $"{crash} Free up space on the disk of {folder.Root}."
-            : $"{crash} Unless this node was revoked, stop dcrond, delete {folder.Data} and start it again to resync from the other members.";
+    public static string CrashAdvice(string crash, string? diskTrouble, StoreFolder folder)
+    {
+        if (diskTrouble is not null) return $"{diskTrouble} {crash}";
+        var isDiskFull = Array.Exists(["no space left", "disk quota"], sign => crash.Contains(sign, StringComparison.OrdinalIgnoreCase));
+        if (isDiskFull) return $"{crash} Free up space on the disk of {folder.Root}.";
+        return $"{crash} Unless this node was revoked, stop dcrond, delete {folder.Data} and start it again to resync from the other members.";
+    }
 
     public StoreReport And(string? trouble) => trouble is null ? this : this with { Text = $"{trouble} {Text}", Warns = true };
 
     /// <summary>Adds the plugin's report of sizes and alarms. It is omitted without a quorum, when it only lists an error per endpoint.</summary>
-    public EtcdHealth Over(EtcdHealth? plugin) => IsDown || plugin is null or { Condition: EtcdCondition.Healthy }
-        ? new EtcdHealth(IsDown ? EtcdCondition.Unhealthy : Warns ? EtcdCondition.Degraded : EtcdCondition.Healthy, Text, plugin?.Members ?? [])
-        : plugin with { Description = $"{Text} {plugin.Description}" };
+    public EtcdHealth Over(EtcdHealth? plugin)
+    {
+        if (IsDown) return new EtcdHealth(EtcdCondition.Unhealthy, Text, plugin?.Members ?? []);
+        if (plugin is { Condition: not EtcdCondition.Healthy }) return plugin with { Description = $"{Text} {plugin.Description}" };
+        return new EtcdHealth(Warns ? EtcdCondition.Degraded : EtcdCondition.Healthy, Text, plugin?.Members ?? []);
+    }
 }

@@ -9,8 +9,10 @@ namespace Dcron.Storage.Factories;
 public static class MemberStore
 {
     /// <summary>Null if the node has no store, or one that other nodes cannot read.</summary>
-    public static IMemberStore? Of(StorageOptions config) =>
-        !config.KeepsList ? null
-        : config.Journal is { } sql ? new PostgreSqlMemberStore(sql.ConnectionString)
-        : new EtcdMemberStore(config.Etcd!.Settings, TimeProvider.System);
+    public static IMemberStore? Of(StorageOptions config)
+    {
+        if (!config.KeepsList) return null;
+        if (config.Journal is { } sql) return new PostgreSqlMemberStore(sql.ConnectionString);
+        return new EtcdMemberStore(config.Etcd!.Settings, TimeProvider.System);
+    }
 }

@@ -5,11 +5,19 @@ namespace Dcron.Storage.Options;
 /// <summary>How the cluster resumes after its store was restored to an earlier state.</summary>
 public sealed record RestoreOptions(bool CatchUp = false, bool Paused = false)
 {
-    public string Description =>
-        (CatchUp
-            ? "Due times missing from the restored store will follow each job's misfire policy, even if they already ran."
-            : "At-most-once jobs will skip due times missing from the restored store; use 'dcron job backfill' to run them.")
-        + (Paused ? " All jobs stay paused until you run 'dcron cluster resume'." : " Jobs will run as soon as the node starts, unless you add --paused.");
+    public string Description
+    {
+        get
+        {
+            var missedRuns = CatchUp
+                ? "Due times missing from the restored store will follow each job's misfire policy, even if they already ran."
+                : "At-most-once jobs will skip due times missing from the restored store; use 'dcron job backfill' to run them.";
+            var resumption = Paused
+                ? "All jobs stay paused until you run 'dcron cluster resume'."
+                : "Jobs will run as soon as the node starts, unless you add --paused.";
+            return $"{missedRuns} {resumption}";
+        }
+    }
 
     /// <summary>Takes effect when this node next becomes the active scheduler.</summary>
     /// <exception cref="StartException">This is not a scheduler node.</exception>
