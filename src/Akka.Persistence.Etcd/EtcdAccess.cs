@@ -5,7 +5,7 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd;
 
-/// <summary>One way to reach etcd, shared by the plugins whose settings for it are the same.</summary>
+/// <summary>An etcd connection with its housekeeping, shared by plugins that have the same settings.</summary>
 internal sealed class EtcdAccess : IDisposable
 {
     private readonly Housekeeper housekeeper;
@@ -30,8 +30,8 @@ internal sealed class EtcdAccess : IDisposable
 
     public Task<EtcdHealth> CheckHealthAsync(CancellationToken cancel) => housekeeper.CheckHealthAsync(cancel);
 
-    /// <summary>Whether a read that needs a majority of the members is answered, in the terms of Akka's health checks.</summary>
-    /// <param name="plugin">For whom, in words.</param>
+    /// <summary>Checks that a quorum read succeeds, and returns the result as an Akka health check.</summary>
+    /// <param name="plugin">The plugin's display name.</param>
     public async Task<PersistenceHealthCheckResult> CheckPluginAsync(string plugin, CancellationToken cancel) =>
         await health.ServesAsync($"Health check of the {plugin}", cancel) is { } failure
             ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)

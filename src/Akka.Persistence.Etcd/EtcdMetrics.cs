@@ -55,7 +55,7 @@ internal static class EtcdMetrics
             "Bytes in use in a member's database file, by 'endpoint'.");
     }
 
-    /// <summary>Takes what a member said of its database last.</summary>
+    /// <summary>Records a member's latest database size.</summary>
     public static void DatabaseSize(EtcdMember member) => Members[member.Endpoint.GetLeftPart(UriPartial.Authority)] = member;
 
     private static IEnumerable<Measurement<long>> Measure(Func<EtcdMember, long> size) =>

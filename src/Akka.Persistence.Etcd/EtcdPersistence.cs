@@ -7,10 +7,7 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd;
 
-/// <summary>
-/// The connections of one actor system to etcd. Each plugin has that of its own settings; plugins with the same settings share one.
-/// What is public here is that of <c>akka.persistence.etcd</c>.
-/// </summary>
+/// <summary>The etcd connections of one actor system. Plugins with the same settings share a connection. The public members refer to the one configured under <c>akka.persistence.etcd</c>.</summary>
 public sealed class EtcdPersistence : IExtension
 {
     private readonly ExtendedActorSystem system;
@@ -30,7 +27,7 @@ public sealed class EtcdPersistence : IExtension
         HousekeepingSettings.From(shared, EtcdSettings.Section);
         system.RegisterOnTermination(Close);
 
-        // Housekeeping is wanted also where no plugin is used yet; but not of an etcd that nobody has named, where each plugin names its own.
+        // Start housekeeping before any plugin is used, unless plugins set their own endpoints: the shared ones may then be unconfigured.
         if (!PluginsHaveTheirOwn("journal") && !PluginsHaveTheirOwn("snapshot-store")) Of(EtcdSettings.Section, section: null);
     }
 
@@ -41,28 +38,26 @@ public sealed class EtcdPersistence : IExtension
     /// <summary>The settings under <c>akka.persistence.etcd</c>.</summary>
     public EtcdSettings Settings { get; }
 
-    /// <summary>The connection by <see cref="Settings"/>. Leases use it, and every plugin without a <c>connection</c> of its own.</summary>
+    /// <summary>The connection for <see cref="Settings"/>, used by leases and by every plugin without its own <c>connection</c>.</summary>
     public EtcdConnection Connection => Shared.Connection;
 
-    /// <summary>
-    /// How etcd was when it was looked at last, which is done once a <c>status-interval</c>: for whoever asks often and must not wait. Null: that has not been done yet, or is off.
-    /// </summary>
+    /// <summary>The cached result of the health check that runs every <c>status-interval</c>. Null before the first check, or if the check is disabled.</summary>
     public EtcdHealth? LatestHealth => Shared.LatestHealth;
 
     internal EtcdKeys Keys => Shared.Keys;
 
     private EtcdAccess Shared => Of(EtcdSettings.Section, section: null);
 
-    /// <summary>The extension of an actor system; made when first asked for.</summary>
+    /// <summary>Returns the extension of an actor system, creating it on first use.</summary>
     /// <exception cref="ConfigurationException">A setting under <c>akka.persistence.etcd</c> is unknown or out of range.</exception>
     public static EtcdPersistence Get(ActorSystem system) => system.WithExtension<EtcdPersistence, EtcdPersistenceProvider>();
 
-    /// <summary>Asks every member how it is, and for alarms; the answer is in words.</summary>
+    /// <summary>Queries the status of every member and the active alarms.</summary>
     public Task<EtcdHealth> CheckHealthAsync(CancellationToken cancel) => Shared.CheckHealthAsync(cancel);
 
-    /// <summary>The way to etcd of one plugin.</summary>
+    /// <summary>Returns a plugin's connection, opening it on first use.</summary>
     /// <param name="path">The plugin's path in the configuration.</param>
-    /// <param name="section">What is there; its <c>connection</c> counts.</param>
+    /// <param name="section">The plugin's section, whose <c>connection</c> overrides the shared settings.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
     internal EtcdAccess Of(string path, Config? section)
     {
@@ -72,7 +67,7 @@ public sealed class EtcdPersistence : IExtension
         {
             if (opened.TryGetValue(settings.Identity, out var known)) return known;
 
-            // One look after an etcd is enough, however many prefixes are in use there.
+            // Run housekeeping once per etcd cluster, regardless of the number of key prefixes.
             var isFirst = housekept.Add((string.Join(' ', settings.Endpoints), housekeeping));
             return opened[settings.Identity] = new EtcdAccess(settings, isFirst ? housekeeping : HousekeepingSettings.Off, log);
         }
@@ -91,7 +86,7 @@ public sealed class EtcdPersistence : IExtension
     }
 }
 
-/// <summary>Listed under <c>akka.extensions</c>, it makes all plugin ids known without further configuration.</summary>
+/// <summary>List this under <c>akka.extensions</c> to register all plugin ids without further configuration.</summary>
 public sealed class EtcdPersistenceProvider : ExtensionIdProvider<EtcdPersistence>
 {
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Chunks;
 
-/// <summary>Cuts a row of pieces into chunks of one size; the last may be smaller.</summary>
+/// <summary>Splits a sequence of buffers into fixed-size chunks. The last chunk may be smaller.</summary>
 internal static class ChunkCutter
 {
     public static IEnumerable<ByteString> Cut(IEnumerable<ReadOnlyMemory<byte>> pieces, int size)
@@ -25,7 +25,7 @@ internal static class ChunkCutter
         if (used > 0) yield return UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, used));
     }
 
-    /// <summary>The chunks of one array, which must not change until they are stored: they are views of it.</summary>
+    /// <summary>Splits an array without copying. The array must not change until the chunks are stored.</summary>
     public static IEnumerable<ByteString> Slice(byte[] bytes, int size)
     {
         for (var at = 0; at < bytes.Length || at == 0; at += size)

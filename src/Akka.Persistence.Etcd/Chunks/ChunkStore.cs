@@ -4,11 +4,11 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Chunks;
 
-/// <summary>Puts and reads values that are too large for one request, as chunks under keys of their own.</summary>
+/// <summary>Stores and reads values that are too large for one request, as chunks under separate keys.</summary>
 internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
 {
-    /// <summary>Stores chunk after chunk, several at once but not before the first: whoever deletes some of them deletes the first one, too.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Stores the first chunk alone, then the others concurrently. A concurrent deletion of any chunk therefore also removes the first.</summary>
+    /// <returns>The number of chunks.</returns>
     public async Task<int> PutAsync(string what, Func<int, ByteString> key, IEnumerable<ByteString> chunks, CancellationToken stop)
     {
         var count = 0;
@@ -27,9 +27,9 @@ internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
         return count;
     }
 
-    /// <summary>Reads the chunks in their order, a few ahead.</summary>
-    /// <param name="revision">As of which; 0: the present.</param>
-    /// <returns>Null in place of a chunk that is not there.</returns>
+    /// <summary>Reads the chunks in order, with read-ahead.</summary>
+    /// <param name="revision">The etcd revision to read at, or 0 for the latest.</param>
+    /// <returns>The chunks, with null for each missing one.</returns>
     public async IAsyncEnumerable<ByteString?> ReadAsync(string what, Func<int, ByteString> key, int count, long revision, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken stop = default)
     {
         var reads = new Queue<Task<RangeResponse>>();

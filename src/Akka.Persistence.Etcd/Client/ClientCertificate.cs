@@ -5,10 +5,10 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Reads this client's certificate with the intermediate ones that stand behind it in its file: a server that knows only the root needs them.</summary>
+/// <summary>Reads the client certificate and the intermediates in its file, which a server that trusts only the root CA needs.</summary>
 internal static class ClientCertificate
 {
-    /// <exception cref="ConfigurationException">A file is not what it should be; the message names it.</exception>
+    /// <exception cref="ConfigurationException">A file is invalid. The message names it.</exception>
     public static SslStreamCertificateContext Read(TlsSettings tls)
     {
         try
@@ -25,7 +25,7 @@ internal static class ClientCertificate
         }
     }
 
-    // Windows cannot use a key that lives in memory only, hence the detour.
+    // Windows cannot use an in-memory key for TLS, so export it to PKCS #12 and load it again.
     private static X509Certificate2 WithUsableKey(X509Certificate2 fromPem)
     {
         var bytes = fromPem.Export(X509ContentType.Pkcs12);

@@ -3,10 +3,10 @@ using Akka.Configuration.Hocon;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Refuses settings that nobody reads, or that are out of range, so that none is silently ignored.</summary>
+/// <summary>Rejects unknown and out-of-range settings, so that none is silently ignored.</summary>
 internal static class ConfigCheck
 {
-    /// <param name="known">Holds every key that may occur. An empty object in it allows any content.</param>
+    /// <param name="known">The allowed keys. An empty object allows any content.</param>
     public static void RefuseUnknown(Config config, string section, params Config[] known)
     {
         for (var layer = config; layer is not null; layer = layer.Fallback)

@@ -5,7 +5,7 @@ internal sealed class EndpointList : IDisposable
 {
     private readonly EtcdSettings settings;
 
-    // Also those that are listed no more: calls and watches may be on their way there.
+    // Includes removed endpoints, which may still have calls and watches in flight.
     private readonly Dictionary<Uri, EtcdEndpoint> opened = [];
     private readonly Lock gate = new();
     private volatile Listed listed;

@@ -2,25 +2,25 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>What an error of etcd speaks of, and so what helps.</summary>
+/// <summary>The scope of an etcd error, which determines how to retry.</summary>
 internal enum Subject
 {
-    /// <summary>What was asked, or etcd as a whole: another endpoint says the same.</summary>
+    /// <summary>The request or the whole cluster. Another endpoint would return the same error.</summary>
     Request,
 
-    /// <summary>The member that was asked: the next one may do it.</summary>
+    /// <summary>The member that was called. Another member may succeed.</summary>
     Member,
 
-    /// <summary>The token: a new one helps.</summary>
+    /// <summary>The authentication token. A new token may succeed.</summary>
     Token,
 }
 
-/// <summary>One error of etcd.</summary>
-/// <param name="Words">A part of its text, which stays the same over etcd's releases; its gRPC code does not.</param>
-/// <param name="Remedy">Null: the one of the fault.</param>
+/// <summary>The classification of an etcd error.</summary>
+/// <param name="Words">A part of the error text, which is stable across etcd releases, unlike the gRPC code.</param>
+/// <param name="Remedy">Null to use the fault's default remedy.</param>
 internal sealed record EtcdAnswer(string Words, Subject Subject, EtcdFault Fault, string? Remedy = null);
 
-/// <summary>The errors of etcd that a client meets.</summary>
+/// <summary>Classifies the errors that etcd returns to a client.</summary>
 internal static class EtcdAnswers
 {
     private const string Learner = "This member is a learner. Promote it (etcdctl member promote), or remove it from the endpoints until it is promoted.";
@@ -60,7 +60,7 @@ internal static class EtcdAnswers
     public static EtcdAnswer Of(RpcException e) =>
         Array.Find(Known, a => e.Status.Detail.Contains(a.Words, StringComparison.Ordinal)) ?? ByCode(e.StatusCode);
 
-    // What a proxy, gRPC or the network says.
+    // Classifies errors from a proxy, gRPC or the network.
     private static EtcdAnswer ByCode(StatusCode code) => code switch
     {
         StatusCode.DeadlineExceeded => new("", Subject.Member, EtcdFault.TimedOut),

@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>Opens one gRPC channel for each endpoint.</summary>
 internal static class EtcdChannels
 {
-    // Replay and snapshots read much at once; the default of 64 KiB would make the server wait for leave to go on.
+    // Replays and snapshots read in bulk. The default window of 64 KiB would stall the server on flow control.
     private const int StreamWindow = 4 * 1024 * 1024;
 
     private static readonly TimeSpan FirstReconnect = TimeSpan.FromMilliseconds(100);
@@ -20,12 +20,12 @@ internal static class EtcdChannels
             ConnectTimeout = settings.ConnectTimeout,
             EnableMultipleHttp2Connections = true,
             InitialHttp2StreamWindowSize = StreamWindow,
-            // etcd 3.4 takes pings on a connection without calls for abuse, and closes it.
+            // etcd 3.4 treats pings on an idle connection as abuse and closes the connection.
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             KeepAlivePingDelay = settings.KeepAliveInterval,
             KeepAlivePingTimeout = settings.KeepAliveTimeout,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            // etcd is a neighbour: http_proxy in the environment is meant for the way out, and few proxies pass gRPC on.
+            // Ignore http_proxy: it is meant for external traffic, and few proxies forward gRPC.
             UseProxy = false,
         };
         if (settings.Tls.IsSet) handler.SslOptions = Tls(settings.Tls);
@@ -36,9 +36,9 @@ internal static class EtcdChannels
             DisposeHttpClient = true,
             MaxReceiveMessageSize = null,
             MaxSendMessageSize = null,
-            // Failures are counted and retried here, across endpoints; the channel must not hide them.
+            // EtcdConnection counts and retries failures across endpoints, so the channel must not hide them.
             MaxRetryAttempts = 1,
-            // gRPC's own would let two minutes pass before it looks again for a member that was away for long.
+            // gRPC's default backoff grows to two minutes during a long outage of a member.
             InitialReconnectBackoff = FirstReconnect,
             MaxReconnectBackoff = LastReconnect,
         });

@@ -4,10 +4,7 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>
-/// Calls to etcd, at one endpoint at a time and at the next when that one fails, with a deadline over all attempts.
-/// An attempt whose answer was lost may have been carried out, so what is sent here must bear being sent twice.
-/// </summary>
+/// <summary>Calls etcd and fails over between endpoints, with one deadline for all attempts. Requests must be idempotent, because an attempt whose response was lost may have been applied.</summary>
 public sealed class EtcdConnection : IDisposable
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
@@ -19,14 +16,14 @@ public sealed class EtcdConnection : IDisposable
     private readonly EtcdToken token;
     private EtcdEndpoint current;
 
-    /// <summary>Opens no connection yet; that is done by the first call.</summary>
+    /// <summary>Creates the client. The first call opens the connection.</summary>
     public EtcdConnection(EtcdSettings settings, TimeProvider time)
     {
         this.settings = settings;
         this.time = time;
         endpoints = new EndpointList(settings);
         token = new EtcdToken(settings);
-        // The nodes of an Akka cluster have the same list; a random start spreads them over the members.
+        // All nodes of an Akka cluster have the same list, so a random start spreads them over the members.
         current = Random.Shared.GetItems(endpoints.Present, 1)[0];
     }
 
@@ -43,20 +40,20 @@ public sealed class EtcdConnection : IDisposable
     /// <summary>All endpoints, in the order of the settings.</summary>
     public IReadOnlyList<EtcdEndpoint> Endpoints => endpoints.Present;
 
-    /// <summary>A transaction, as <see cref="CallAsync"/>.</summary>
+    /// <summary>Runs a transaction, with the retries of <see cref="CallAsync"/>.</summary>
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
     public Task<TxnResponse> TxnAsync(string what, TxnRequest request, CancellationToken stop = default) =>
         CallAsync(what, (e, o) => e.Kv.TxnAsync(request, o), stop);
 
-    /// <summary>A read, as <see cref="CallAsync"/>.</summary>
+    /// <summary>Reads a range, with the retries of <see cref="CallAsync"/>.</summary>
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
     public Task<RangeResponse> RangeAsync(string what, RangeRequest request, CancellationToken stop = default) =>
         CallAsync(what, (e, o) => e.Kv.RangeAsync(request, o), stop);
 
-    /// <summary>One call with its attempts.</summary>
+    /// <summary>Runs a call, retrying across endpoints until the deadline.</summary>
     /// <param name="what">Names the call in error messages, as in "Replay of 'id'".</param>
     /// <param name="start">Starts the call at an endpoint. May run several times.</param>
-    /// <param name="stop">Ends the call.</param>
+    /// <param name="stop">Cancels the call.</param>
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
     public async Task<T> CallAsync<T>(string what, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop = default)
     {
@@ -83,11 +80,11 @@ public sealed class EtcdConnection : IDisposable
                 else if (EtcdFaults.IsPassing(e)) Suspect(endpoint);
                 else throw EtcdFaults.Describe(EtcdFaults.Of(e), what, endpoint.ToString(), e, settings);
 
-                // Tokens expire while all is well, so the first refusal costs no time.
+                // Tokens expire in normal operation, so retry the first rejection immediately.
                 var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : PauseAfter(attempt);
                 if (time.GetElapsedTime(began) + pause >= settings.Deadline)
                 {
-                    // An attempt that the deadline cut short says nothing of etcd; the one before does.
+                    // A timeout caused by the overall deadline is uninformative, so report the previous error.
                     var told = isCutShort && EtcdFaults.Of(e) == EtcdFault.TimedOut && before is not null ? before : e;
                     throw EtcdFaults.Describe(EtcdFaults.Of(told), what, Tried(attempt), told, settings);
                 }
@@ -98,7 +95,7 @@ public sealed class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>Asks one endpoint, whatever others say, and soon has an answer or the reason why there is none.</summary>
+    /// <summary>Calls one endpoint without failover, and returns the response or the failure within the timeout.</summary>
     internal async Task<(T? Answer, EtcdException? Failure)> AskAsync<T>(
         string what, EtcdEndpoint endpoint, TimeSpan patience, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
         where T : class
@@ -132,7 +129,7 @@ public sealed class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>Asks all endpoints at once; the first that has an answer counts.</summary>
+    /// <summary>Calls all endpoints concurrently and returns the first successful response.</summary>
     internal async Task<(T? Answer, EtcdException? Failure)> AskAnyAsync<T>(
         string what, TimeSpan patience, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
         where T : class
@@ -151,7 +148,7 @@ public sealed class EtcdConnection : IDisposable
                 return result;
             }
 
-            // That one is away is told of it already; what a member says that is there counts for more.
+            // Prefer an error from a reachable member. Unreachable members are reported separately.
             if (failure is null || failure.Fault is EtcdFault.Unavailable or EtcdFault.TimedOut) failure = result.Failure;
         }
 
@@ -159,32 +156,32 @@ public sealed class EtcdConnection : IDisposable
         return (null, failure);
     }
 
-    /// <summary>What a stream (watch, keep-alive) is opened with: the token, and no deadline.</summary>
+    /// <summary>Returns the call options for a watch or keep-alive stream: the token, and no deadline.</summary>
     public async Task<CallOptions> StreamOptionsAsync(EtcdEndpoint endpoint, CancellationToken stop) =>
         new(await token.HeadersAsync(endpoint, Until(settings.AttemptTimeout), stop), cancellationToken: stop);
 
-    /// <summary>Says that an endpoint failed: the next call goes to another.</summary>
+    /// <summary>Marks an endpoint as failed, so that the next call uses another.</summary>
     public void Suspect(EtcdEndpoint endpoint)
     {
         var present = endpoints.Present;
         Interlocked.CompareExchange(ref current, present[(Array.IndexOf(present, endpoint) + 1) % present.Length], endpoint);
     }
 
-    /// <summary>Says that etcd refused the token: the next call asks for a new one.</summary>
+    /// <summary>Discards a token that etcd rejected, so that the next call authenticates again.</summary>
     public void ForgetToken() => token.Forget();
 
-    /// <summary>The same, unless another call has renewed it meanwhile.</summary>
+    /// <summary>Discards a rejected token, unless another call has already renewed it.</summary>
     /// <param name="refused">The headers of the call that was refused.</param>
     internal void ForgetToken(Metadata? refused) => token.Forget(refused);
 
-    /// <summary>Turns a failure of a stream into words, as calls do.</summary>
+    /// <summary>Converts a stream failure to the exception that a failed call would throw.</summary>
     public EtcdException Describe(string what, EtcdEndpoint endpoint, RpcException e) =>
         EtcdFaults.Describe(EtcdFaults.Of(e), what, endpoint.ToString(), e, settings);
 
     /// <summary>Closes the connections to all endpoints.</summary>
     public void Dispose() => endpoints.Dispose();
 
-    // At once to an endpoint not yet tried; after each round of all of them a longer pause.
+    // Try the next endpoint immediately. Back off exponentially after each full round.
     private TimeSpan PauseAfter(int attempt)
     {
         if (attempt % Endpoints.Count != 0) return TimeSpan.Zero;

@@ -19,16 +19,16 @@ public sealed class EtcdEndpoint : IDisposable
         Maintenance = new Maintenance.MaintenanceClient(channel);
     }
 
-    /// <summary>Its client address.</summary>
+    /// <summary>The member's client address.</summary>
     public Uri Address { get; }
 
     /// <summary>Reads, writes and transactions.</summary>
     public KV.KVClient Kv { get; }
 
-    /// <summary>Watches.</summary>
+    /// <summary>The client for etcd's Watch service.</summary>
     public Watch.WatchClient Watch { get; }
 
-    /// <summary>Leases.</summary>
+    /// <summary>The client for etcd's Lease service.</summary>
     public Etcdserverpb.Lease.LeaseClient Lease { get; }
 
     /// <summary>Users, roles and tokens.</summary>

@@ -1,48 +1,48 @@
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Why a call to etcd failed, as far as a caller can act on it.</summary>
+/// <summary>The reason that a call to etcd failed.</summary>
 public enum EtcdFault
 {
-    /// <summary>No endpoint could be reached, or etcd had no leader, within the deadline. What was asked may still have been done.</summary>
+    /// <summary>No endpoint was reachable, or etcd had no leader, before the deadline. The request may still have been applied.</summary>
     Unavailable,
 
-    /// <summary>No endpoint answered within the deadline. What was asked may still have been done.</summary>
+    /// <summary>No endpoint responded before the deadline. The request may still have been applied.</summary>
     TimedOut,
 
     /// <summary>etcd's database is at its quota (alarm NOSPACE). The write that reaches the quota may still have been applied.</summary>
     NoSpace,
 
-    /// <summary>etcd refused user and password, or wants them and has none.</summary>
+    /// <summary>The credentials were rejected, or are required and missing.</summary>
     Credentials,
 
-    /// <summary>The user has no right to the keys.</summary>
+    /// <summary>The user lacks permission for the keys.</summary>
     Permission,
 
     /// <summary>The TLS handshake failed.</summary>
     Tls,
 
-    /// <summary>The revision asked for has been compacted.</summary>
+    /// <summary>The requested revision has been compacted.</summary>
     Compacted,
 
-    /// <summary>The request is beyond a limit of the server (operations or bytes).</summary>
+    /// <summary>The request exceeds the server's limit on operations or bytes.</summary>
     TooLarge,
 
-    /// <summary>Another writer owns what was to be written.</summary>
+    /// <summary>The write conflicts with another writer's.</summary>
     Conflict,
 
-    /// <summary>What is stored cannot be read as what it should be.</summary>
+    /// <summary>The stored data is corrupt or has an unexpected format.</summary>
     Damaged,
 
-    /// <summary>Anything else etcd refused; the message has its words.</summary>
+    /// <summary>etcd rejected the request for another reason, which the message quotes.</summary>
     Refused,
 }
 
-/// <summary>A call to etcd failed; the message says which endpoint, what was tried, and what to do.</summary>
+/// <summary>A failed call to etcd. The message names the endpoint, the operation and the remedy.</summary>
 public sealed class EtcdException : Exception
 {
-    /// <summary>A failure in words.</summary>
+    /// <summary>Creates an exception with a fault category and a message.</summary>
     public EtcdException(EtcdFault fault, string message, Exception? inner = null) : base(message, inner) => Fault = fault;
 
-    /// <summary>The same for programs.</summary>
+    /// <summary>The category of the failure.</summary>
     public EtcdFault Fault { get; }
 }

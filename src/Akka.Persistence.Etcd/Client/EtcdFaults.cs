@@ -3,12 +3,12 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Reads what etcd or gRPC says of a failed call.</summary>
+/// <summary>Classifies and describes failed etcd calls.</summary>
 internal static class EtcdFaults
 {
     public static EtcdFault Of(RpcException e) => IsTls(e) ? EtcdFault.Tls : EtcdAnswers.Of(e).Fault;
 
-    /// <summary>Whether an exception that is no <see cref="RpcException"/> says that the connection or the call under it has ended.</summary>
+    /// <summary>Whether an exception other than <see cref="RpcException"/> means that the connection or call has ended.</summary>
     public static bool IsBreak(Exception e) => e is IOException or HttpRequestException or InvalidOperationException
         // .NET's HTTP/2 client throws this if the connection breaks just as it starts to write.
         or NullReferenceException { Source: "System.Net.Http" };
@@ -16,12 +16,12 @@ internal static class EtcdFaults
     /// <summary>Whether another attempt, at the next endpoint, may succeed.</summary>
     public static bool IsPassing(RpcException e) => !IsTls(e) && EtcdAnswers.Of(e).Subject == Subject.Member;
 
-    /// <summary>Whether the token is what etcd refused, so that a new one helps.</summary>
+    /// <summary>Whether etcd rejected the token, so that a new one may succeed.</summary>
     public static bool IsStaleToken(RpcException e) => EtcdAnswers.Of(e).Subject == Subject.Token;
 
     public static EtcdException Describe(EtcdFault fault, string what, string where, RpcException e, EtcdSettings settings)
     {
-        // gRPC says "error connecting"; what lies behind says "connection refused".
+        // gRPC reports only "error connecting". The inner exception has the cause, such as "connection refused".
         var words = e.Status.DebugException is { } cause ? $"{e.Status.Detail.TrimEnd('.')}: {Innermost(cause).Message}" : e.Status.Detail;
         if (words.Length == 0) words = e.StatusCode.ToString();
         return new EtcdException(fault, $"{what} failed: etcd at {where}: {words.TrimEnd('.')}. {EtcdAnswers.Of(e).Remedy ?? Remedy(fault, settings)}", e);

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>How to reach etcd: the settings under <c>akka.persistence.etcd</c>; what each means is said in reference.conf.</summary>
+/// <summary>The connection settings under <c>akka.persistence.etcd</c>, documented in reference.conf.</summary>
 public sealed record EtcdSettings
 {
     internal const string Section = "akka.persistence.etcd";
@@ -10,10 +10,10 @@ public sealed record EtcdSettings
     /// <summary>The client addresses of the members.</summary>
     public required IReadOnlyList<Uri> Endpoints { get; init; }
 
-    /// <summary>What all keys begin with.</summary>
+    /// <summary>The prefix of all keys.</summary>
     public required string KeyPrefix { get; init; }
 
-    /// <summary>The user of etcd; empty: none, or <see cref="EtcdClientOptions.Credentials"/>.</summary>
+    /// <summary>The etcd user. Empty if there is none or <see cref="EtcdClientOptions.Credentials"/> supplies it.</summary>
     public required string Username { get; init; }
 
     /// <summary>The password of <see cref="Username"/>.</summary>
@@ -34,16 +34,16 @@ public sealed record EtcdSettings
     /// <summary>How often a connection that carries calls is pinged.</summary>
     public required TimeSpan KeepAliveInterval { get; init; }
 
-    /// <summary>After so long without an answer to a ping the connection is given up.</summary>
+    /// <summary>The time to wait for a ping response before closing the connection.</summary>
     public required TimeSpan KeepAliveTimeout { get; init; }
 
-    /// <summary>The quota of etcd's database in bytes, for members that do not tell theirs.</summary>
+    /// <summary>The database quota in bytes, assumed for members that do not report theirs.</summary>
     public long Quota { get; init; } = 2L * 1024 * 1024 * 1024;
 
-    /// <summary>What only code can say of the client.</summary>
+    /// <summary>Client options that can be set only in code.</summary>
     public EtcdClientOptions Client { get; init; } = EtcdClientOptions.None;
 
-    /// <summary>Where these are set, for messages.</summary>
+    /// <summary>The configuration path of these settings, for error messages.</summary>
     internal string Path { get; init; } = Section;
 
     internal IReadOnlyList<Uri> PresentEndpoints => Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
@@ -52,7 +52,7 @@ public sealed record EtcdSettings
 
     internal string UserInWords => Username.Length > 0 ? $"'{Username}'" : "the client's user";
 
-    /// <summary>Equal for settings that can share a connection.</summary>
+    /// <summary>A key that is equal for settings that can share a connection.</summary>
     internal object Identity => (string.Join(' ', Endpoints), this with { Endpoints = [], Path = "" });
 
     /// <summary>Reads and checks the section.</summary>
@@ -82,7 +82,7 @@ public sealed record EtcdSettings
         return settings;
     }
 
-    /// <summary>Endpoints and prefix: a record prints its members, and so would the password.</summary>
+    /// <summary>Returns only the endpoints and prefix. The default for a record would print the password.</summary>
     public override string ToString() => $"etcd at {string.Join(", ", PresentEndpoints)}, keys under '{KeyPrefix}'";
 
     private void Check()
@@ -110,10 +110,10 @@ public sealed record EtcdSettings
     private static ConfigurationException Wrong(string path, string what) => new($"{path}: {what}");
 }
 
-/// <summary>The files of <c>akka.persistence.etcd.tls</c>; an empty path means: not used.</summary>
+/// <summary>The files of <c>akka.persistence.etcd.tls</c>. An unused file has an empty path.</summary>
 public sealed record TlsSettings(string CaFile, string CertificateFile, string KeyFile)
 {
-    /// <summary>Whether any file is named.</summary>
+    /// <summary>Whether any file is configured.</summary>
     public bool IsSet => CaFile.Length + CertificateFile.Length + KeyFile.Length > 0;
 
     internal static TlsSettings From(Config config, string path)

@@ -2,11 +2,11 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>Sends requests on calls that stream both ways.</summary>
+/// <summary>Sends requests on bidirectional streams.</summary>
 internal static class EtcdStreams
 {
-    /// <summary>Sends one request. gRPC tells of a break while it reads by an <see cref="RpcException"/>, but not while it writes; here it is always one.</summary>
-    /// <exception cref="RpcException">The call has ended; with the status that it ended with, where it has one.</exception>
+    /// <summary>Sends one request. A lost connection always causes an <see cref="RpcException"/>, which gRPC guarantees only for reads.</summary>
+    /// <exception cref="RpcException">The call has ended. The exception carries its final status, if any.</exception>
     public static async Task SendAsync<TRequest, TResponse>(this AsyncDuplexStreamingCall<TRequest, TResponse> call, TRequest request, CancellationToken stop)
     {
         try
@@ -20,19 +20,19 @@ internal static class EtcdStreams
         }
     }
 
-    // Throws the status of a call that etcd refused: that is why the request could not be sent.
+    // If etcd rejected the call, this throws its status, which explains the failed write.
     private static async Task EndAsync<T>(IAsyncStreamReader<T> responses, CancellationToken stop)
     {
         try
         {
             while (await responses.MoveNext(stop))
             {
-                // An answer to nothing is of no interest.
+                // Discard the remaining responses.
             }
         }
         catch (Exception e) when (EtcdFaults.IsBreak(e))
         {
-            // It has no status.
+            // The call ended without a status.
         }
     }
 }

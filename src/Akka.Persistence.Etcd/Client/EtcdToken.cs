@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>The token that etcd gives for user and password; asked for when first needed and again after it was refused.</summary>
+/// <summary>Caches the authentication token. It is requested on first use and after each rejection.</summary>
 internal sealed class EtcdToken(EtcdSettings settings)
 {
     private static readonly Metadata NoHeaders = [];
@@ -13,8 +13,8 @@ internal sealed class EtcdToken(EtcdSettings settings)
     public ValueTask<Metadata> HeadersAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop) =>
         Volatile.Read(ref headers) is { } known ? new(known) : new(AskAsync(endpoint, until, stop));
 
-    /// <summary>Forgets a token that etcd refused. Where another call has renewed it meanwhile, the new one stays.</summary>
-    /// <param name="refused">What the refused call was made with.</param>
+    /// <summary>Discards a rejected token, unless another call has already renewed it.</summary>
+    /// <param name="refused">The headers of the rejected call.</param>
     public void Forget(Metadata? refused)
     {
         if (settings.HasUser && refused is not null) Interlocked.CompareExchange(ref headers, null, refused);

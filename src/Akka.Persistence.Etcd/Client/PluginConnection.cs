@@ -3,10 +3,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>
-/// Finds out how one plugin reaches etcd: its own section <c>connection</c> lies over <c>akka.persistence.etcd</c>, which is for all.
-/// User, password and TLS belong to the endpoints: a plugin with other endpoints does not send them the secrets of the first.
-/// </summary>
+/// <summary>Resolves a plugin's connection settings: its own <c>connection</c> section overrides <c>akka.persistence.etcd</c>. A plugin with different endpoints does not inherit the shared credentials or TLS files.</summary>
 internal static class PluginConnection
 {
     public const string Key = "connection";
@@ -16,10 +13,10 @@ internal static class PluginConnection
         tls { ca-file = "", certificate-file = "", key-file = "" }
         """);
 
-    /// <param name="path">Of the plugin.</param>
-    /// <param name="own">Its section; null: it has none.</param>
+    /// <param name="path">The plugin's configuration path.</param>
+    /// <param name="own">The plugin's section, or null if it has none.</param>
     /// <param name="shared">The section <c>akka.persistence.etcd</c>, reference.conf included.</param>
-    /// <returns>The settings, and the section that they are from.</returns>
+    /// <returns>The settings and the section that they were read from.</returns>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
     public static (EtcdSettings Settings, Config Section) Of(ActorSystem system, string path, Config? own, Config shared)
     {

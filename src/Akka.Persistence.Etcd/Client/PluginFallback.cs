@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>What Akka.Persistence itself reads in the section of a plugin, besides the plugin's own settings.</summary>
+/// <summary>The settings that Akka.Persistence itself reads from a plugin's section.</summary>
 internal static class PluginFallback
 {
     // Free-form in Akka: an empty object here allows anything.

@@ -6,22 +6,22 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>How to reach etcd, for code; what is null stays as <c>akka.persistence.etcd</c> in the configuration has it.</summary>
+/// <summary>Connection options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.etcd</c>.</summary>
 public sealed record EtcdConnectionOptions
 {
     /// <summary>The client addresses of all etcd members, as in <c>http://etcd1:2379</c>.</summary>
     public IReadOnlyList<string>? Endpoints { get; init; }
 
-    /// <summary>What all keys begin with.</summary>
+    /// <summary>The prefix of all keys.</summary>
     public string? KeyPrefix { get; init; }
 
-    /// <summary>The user of etcd.</summary>
+    /// <summary>The etcd user name.</summary>
     public string? Username { get; init; }
 
     /// <summary>The password of <see cref="Username"/>.</summary>
     public string? Password { get; init; }
 
-    /// <summary>The authority that signed the members' certificates (PEM).</summary>
+    /// <summary>The CA certificate that signed the members' certificates (PEM).</summary>
     public string? CaFile { get; init; }
 
     /// <summary>This client's certificate (PEM).</summary>
@@ -33,13 +33,13 @@ public sealed record EtcdConnectionOptions
     /// <summary>How long a call may take with all its attempts.</summary>
     public TimeSpan? Deadline { get; init; }
 
-    /// <summary>User and password from code, and changes to the HTTP handler.</summary>
+    /// <summary>Credential callback and HTTP handler customization.</summary>
     public EtcdClientOptions? Client { get; init; }
 
-    /// <summary>The endpoints: a record prints its members, and so would the password.</summary>
+    /// <summary>Returns only the endpoints. The default for a record would print the password.</summary>
     public override string ToString() => $"etcd at {string.Join(", ", Endpoints ?? [])}";
 
-    /// <param name="section">Where the settings are to be in the configuration.</param>
+    /// <param name="section">The configuration path to put the settings under.</param>
     internal Config ToConfig(string section)
     {
         var hocon = new StringBuilder($"{section} {{\n");

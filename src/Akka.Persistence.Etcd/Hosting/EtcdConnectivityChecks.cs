@@ -4,14 +4,14 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>Health checks that ask the etcd of one plugin, and not the plugin: they have an answer also while no persistent actor is in use.</summary>
+/// <summary>Health checks that query a plugin's etcd directly, so they work even when no persistent actor is running.</summary>
 public static class EtcdConnectivityChecks
 {
-    /// <summary>Adds a check whether etcd answers a read of this journal.</summary>
-    /// <param name="builder">The builder that <c>WithEtcdPersistence</c> hands out.</param>
-    /// <param name="unHealthyStatus">What a failure means.</param>
-    /// <param name="name">Null: made of the journal's id.</param>
-    /// <param name="tags">To select it by; null: akka, persistence, etcd, journal, connectivity.</param>
+    /// <summary>Adds a health check that reads from this journal's etcd.</summary>
+    /// <param name="builder">The builder that <c>WithEtcdPersistence</c> provides.</param>
+    /// <param name="unHealthyStatus">The status to report on failure.</param>
+    /// <param name="name">The name of the check. The default is derived from the journal's id.</param>
+    /// <param name="tags">Tags for filtering. Defaults to akka, persistence, etcd, journal, connectivity.</param>
     public static AkkaPersistenceJournalBuilder WithConnectivityCheck(
         this AkkaPersistenceJournalBuilder builder, HealthStatus unHealthyStatus = HealthStatus.Unhealthy, string? name = null, IEnumerable<string>? tags = null)
     {
@@ -19,11 +19,11 @@ public static class EtcdConnectivityChecks
         return builder.WithCustomHealthCheck(Check("journal", id, unHealthyStatus, name, tags));
     }
 
-    /// <summary>Adds a check whether etcd answers a read of this snapshot store.</summary>
-    /// <param name="builder">The builder that <c>WithEtcdPersistence</c> hands out.</param>
-    /// <param name="unHealthyStatus">What a failure means.</param>
-    /// <param name="name">Null: made of the snapshot store's id.</param>
-    /// <param name="tags">To select it by; null: akka, persistence, etcd, snapshot-store, connectivity.</param>
+    /// <summary>Adds a health check that reads from this snapshot store's etcd.</summary>
+    /// <param name="builder">The builder that <c>WithEtcdPersistence</c> provides.</param>
+    /// <param name="unHealthyStatus">The status to report on failure.</param>
+    /// <param name="name">The name of the check. The default is derived from the snapshot store's id.</param>
+    /// <param name="tags">Tags for filtering. Defaults to akka, persistence, etcd, snapshot-store, connectivity.</param>
     public static AkkaPersistenceSnapshotBuilder WithConnectivityCheck(
         this AkkaPersistenceSnapshotBuilder builder, HealthStatus unHealthyStatus = HealthStatus.Unhealthy, string? name = null, IEnumerable<string>? tags = null)
     {

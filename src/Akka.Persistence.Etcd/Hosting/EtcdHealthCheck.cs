@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>The health of etcd as a health check of Akka.Hosting, in the words of <see cref="EtcdHealth"/>.</summary>
+/// <summary>Exposes <see cref="EtcdHealth"/> as an Akka.Hosting health check.</summary>
 internal sealed class EtcdHealthCheck : IAkkaHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)

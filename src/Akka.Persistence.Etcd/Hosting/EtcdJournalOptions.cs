@@ -5,11 +5,11 @@ using Akka.Persistence.Hosting;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>The journal plugin, for code; what is null stays as the configuration has it. The same as <c>akka.persistence.journal.etcd</c>.</summary>
+/// <summary>Journal options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.journal.etcd</c>.</summary>
 public sealed class EtcdJournalOptions : JournalOptions
 {
     /// <summary>Options with the defaults of the library.</summary>
-    /// <param name="isDefaultPlugin">Whether persistent actors use it that name no journal.</param>
+    /// <param name="isDefaultPlugin">Whether this is the default journal for persistent actors.</param>
     /// <param name="identifier">The last part of the plugin's id.</param>
     public EtcdJournalOptions(bool isDefaultPlugin = true, string identifier = "etcd") : base(isDefaultPlugin)
     {
@@ -20,13 +20,13 @@ public sealed class EtcdJournalOptions : JournalOptions
     /// <summary>The last part of the plugin's id.</summary>
     public override string Identifier { get; set; }
 
-    /// <summary>The most operations of one transaction.</summary>
+    /// <summary>The maximum number of operations per transaction.</summary>
     public int? MaxOperations { get; set; }
 
-    /// <summary>The most bytes of one transaction.</summary>
+    /// <summary>The maximum size of a transaction in bytes.</summary>
     public int? MaxTransactionSize { get; set; }
 
-    /// <summary>How many transactions may be on their way at once.</summary>
+    /// <summary>The maximum number of concurrent transactions.</summary>
     public int? MaxInFlight { get; set; }
 
     /// <inheritdoc/>

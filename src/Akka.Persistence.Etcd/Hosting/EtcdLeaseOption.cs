@@ -15,7 +15,7 @@ public sealed class EtcdLeaseOption : LeaseOptionBase
     {
     }
 
-    /// <summary>The one there is.</summary>
+    /// <summary>The singleton instance.</summary>
     public static EtcdLeaseOption Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -5,20 +5,20 @@ using Akka.Persistence.Hosting;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>Keeps journal and snapshots of an actor system in etcd, set up by Akka.Hosting.</summary>
+/// <summary>Akka.Hosting extensions that store an actor system's journal and snapshots in etcd.</summary>
 public static class EtcdPersistenceHosting
 {
     private static readonly ConditionalWeakTable<AkkaConfigurationBuilder, EtcdPersistenceSetup> Setups = [];
 
-    /// <summary>Journal, snapshot store or both, with their defaults.</summary>
-    /// <param name="builder">What the actor system is made by.</param>
+    /// <summary>Adds the journal, the snapshot store or both, with default options.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
     /// <param name="endpoints">The client addresses of all etcd members.</param>
     /// <param name="mode">Which plugins to set up.</param>
-    /// <param name="keyPrefix">What all keys begin with; null: as the configuration has it.</param>
+    /// <param name="keyPrefix">The prefix of all keys, or null to keep the configured one.</param>
     /// <param name="journalBuilder">Event adapters and the journal's health check.</param>
     /// <param name="snapshotBuilder">The snapshot store's health check.</param>
     /// <param name="pluginIdentifier">The last part of the plugin ids.</param>
-    /// <param name="isDefaultPlugin">Whether persistent actors use them that name no plugin.</param>
+    /// <param name="isDefaultPlugin">Whether these are the default plugins for persistent actors.</param>
     public static AkkaConfigurationBuilder WithEtcdPersistence(
         this AkkaConfigurationBuilder builder,
         IReadOnlyList<string> endpoints,
@@ -38,16 +38,14 @@ public static class EtcdPersistenceHosting
             snapshotBuilder);
     }
 
-    /// <summary>Journal, snapshot store or both, with options.</summary>
-    /// <param name="builder">What the actor system is made by.</param>
-    /// <param name="connection">
-    /// How these plugins reach etcd. What the first call says also holds for leases, read journals and health checks that are told nothing else.
-    /// </param>
-    /// <param name="journal">Null: no journal in etcd.</param>
-    /// <param name="snapshots">Null: no snapshot store in etcd.</param>
+    /// <summary>Adds the journal, the snapshot store or both, with the given options.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
+    /// <param name="connection">The connection for these plugins. The first call also sets the default for leases, read journals and health checks.</param>
+    /// <param name="journal">The journal options, or null to add no journal.</param>
+    /// <param name="snapshots">The snapshot store options, or null to add no snapshot store.</param>
     /// <param name="journalBuilder">Event adapters and the journal's health checks.</param>
     /// <param name="snapshotBuilder">The snapshot store's health checks.</param>
-    /// <exception cref="ArgumentException">Neither plugin is asked for, or a builder is given for one that is not.</exception>
+    /// <exception cref="ArgumentException">Both plugins' options are null, or a builder is given without its options.</exception>
     public static AkkaConfigurationBuilder WithEtcdPersistence(
         this AkkaConfigurationBuilder builder,
         EtcdConnectionOptions connection,
@@ -68,8 +66,7 @@ public static class EtcdPersistenceHosting
         return builder.AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append);
     }
 
-    // The first call's settings are those of akka.persistence.etcd, where a program or its configuration may still change them.
-    // A later call speaks for its own plugins alone: what others have stored must stay where they look for it.
+    // The first call sets akka.persistence.etcd, which code or configuration may still override. Later calls configure only their own plugins, so that the other plugins still find their data.
     private static void Connect(AkkaConfigurationBuilder builder, EtcdConnectionOptions connection, string[] plugins)
     {
         var isFirst = !Setups.TryGetValue(builder, out var setup);

@@ -9,20 +9,20 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>Read journal, leases and housekeeping for Akka.Hosting. Each adds the defaults of the library below what is configured already.</summary>
+/// <summary>Akka.Hosting extensions for the read journal, leases and housekeeping. Each adds the library's defaults as a fallback.</summary>
 public static class EtcdReadHosting
 {
-    /// <summary>Makes the read journal known under <see cref="EtcdReadJournal.Identifier"/>. It reads where that journal writes.</summary>
-    /// <param name="builder">What the actor system is made by.</param>
-    /// <param name="writePlugin">Path of the journal whose event adapters are applied; null: <c>akka.persistence.journal.etcd</c>.</param>
+    /// <summary>Registers the read journal as <see cref="EtcdReadJournal.Identifier"/>. It uses the write journal's connection.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
+    /// <param name="writePlugin">The path of the journal whose event adapters apply. Defaults to <c>akka.persistence.journal.etcd</c>.</param>
     public static AkkaConfigurationBuilder WithEtcdReadJournal(this AkkaConfigurationBuilder builder, string? writePlugin = null)
     {
         if (writePlugin is not null) builder.Set($"{EtcdReadJournal.Identifier}.write-plugin", writePlugin);
         return builder.WithDefaults();
     }
 
-    /// <summary>Makes a further read journal known, beside that of <see cref="EtcdReadJournal.Identifier"/>.</summary>
-    /// <param name="builder">What the actor system is made by.</param>
+    /// <summary>Registers another read journal, in addition to <see cref="EtcdReadJournal.Identifier"/>.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
     /// <param name="writePlugin">Path of the journal that it reads, such as <c>akka.persistence.journal.orders</c>.</param>
     /// <param name="identifier">The last part of its own id: <c>orders</c> makes it <c>akka.persistence.query.journal.orders</c>.</param>
     public static AkkaConfigurationBuilder WithEtcdReadJournal(this AkkaConfigurationBuilder builder, string writePlugin, string identifier) => builder
@@ -30,28 +30,25 @@ public static class EtcdReadHosting
         .Set($"akka.persistence.query.journal.{identifier}.write-plugin", writePlugin)
         .WithDefaults();
 
-    /// <summary>
-    /// Makes the lease known under <c>akka.coordination.lease.etcd</c>, the path to give to <c>use-lease</c> of the cluster singleton or
-    /// <c>lease-implementation</c> of the split-brain resolver; in code give them <see cref="EtcdLeaseOption.Instance"/>.
-    /// </summary>
-    /// <param name="builder">What the actor system is made by.</param>
-    /// <param name="timeToLive">In whole seconds, 2 at least: so long after its owner crashed another may have a lease; null: 15 s.</param>
+    /// <summary>Registers the lease as <c>akka.coordination.lease.etcd</c>. Use that path for the cluster singleton's <c>use-lease</c> or the split-brain resolver's <c>lease-implementation</c>. In code, use <see cref="EtcdLeaseOption.Instance"/>.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
+    /// <param name="timeToLive">How long a lease outlives a crashed owner, in whole seconds. At least 2 s, and 15 s by default.</param>
     public static AkkaConfigurationBuilder WithEtcdLease(this AkkaConfigurationBuilder builder, TimeSpan? timeToLive = null)
     {
         if (timeToLive is { } time) builder.Set($"{EtcdLease.Path}.heartbeat-timeout", Millis(time));
         return builder.WithDefaults();
     }
 
-    /// <summary>Compacts etcd's revisions once an interval. It concerns the whole etcd, also what others keep in it.</summary>
-    /// <param name="builder">What the actor system is made by.</param>
-    /// <param name="interval">What is older than the interval before goes.</param>
+    /// <summary>Enables periodic compaction. It affects the whole etcd cluster, including other applications' keys.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
+    /// <param name="interval">The time between compactions. Each one discards the revisions from before the previous interval.</param>
     public static AkkaConfigurationBuilder WithEtcdCompaction(this AkkaConfigurationBuilder builder, TimeSpan interval) =>
         builder.Set($"{EtcdSettings.Section}.compaction.interval", Millis(interval)).WithDefaults();
 
-    /// <summary>Adds a health check that says in words which member is away, without leader, or full; see <see cref="EtcdHealth"/>.</summary>
-    /// <param name="builder">What the actor system is made by.</param>
+    /// <summary>Adds a health check that reports unreachable, leaderless and full members. See <see cref="EtcdHealth"/>.</summary>
+    /// <param name="builder">The actor system's configuration builder.</param>
     /// <param name="name">The name of the check.</param>
-    /// <param name="tags">To select it by; null: "etcd" and "persistence".</param>
+    /// <param name="tags">Tags for filtering. Defaults to "etcd" and "persistence".</param>
     public static AkkaConfigurationBuilder WithEtcdHealthCheck(this AkkaConfigurationBuilder builder, string name = "etcd", IEnumerable<string>? tags = null) =>
         builder.WithDefaults().WithHealthCheck(name, new EtcdHealthCheck(), HealthStatus.Unhealthy, tags ?? ["etcd", "persistence"]);
 

@@ -5,11 +5,11 @@ using Akka.Persistence.Hosting;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>The snapshot store plugin, for code; what is null stays as the configuration has it. The same as <c>akka.persistence.snapshot-store.etcd</c>.</summary>
+/// <summary>Snapshot store options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.snapshot-store.etcd</c>.</summary>
 public sealed class EtcdSnapshotOptions : SnapshotOptions
 {
     /// <summary>Options with the defaults of the library.</summary>
-    /// <param name="isDefaultPlugin">Whether persistent actors use it that name no snapshot store.</param>
+    /// <param name="isDefaultPlugin">Whether this is the default snapshot store for persistent actors.</param>
     /// <param name="identifier">The last part of the plugin's id.</param>
     public EtcdSnapshotOptions(bool isDefaultPlugin = true, string identifier = "etcd") : base(isDefaultPlugin)
     {

@@ -5,10 +5,7 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>
-/// Compacts etcd's revisions, so that what was deleted leaves the database. It keeps those of the last interval, for live queries to go
-/// on after a break. Any number of nodes may do it: the second finds it done.
-/// </summary>
+/// <summary>Compacts etcd's revisions to free the space of deleted data. It keeps the last interval's revisions, so that interrupted live queries can resume. It is safe to run on several nodes.</summary>
 internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log)
 {
     private const string MayNot =
@@ -21,10 +18,10 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     private long refused;
     private bool othersCompact;
 
-    /// <summary>Why etcd is not compacted; null: it is, as far as is known.</summary>
+    /// <summary>Why compaction is failing, or null if no problem is known.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>To be called once an interval: compacts up to the revision that the call before has read.</summary>
+    /// <summary>Compacts up to the revision that the previous call read. Call it once per interval.</summary>
     public async Task CompactAsync(CancellationToken stop)
     {
         try
@@ -49,7 +46,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.Compacted)
         {
-            // Another node was there first.
+            // Another node compacted first.
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.Permission)
         {
@@ -60,7 +57,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         return true;
     }
 
-    // Where etcd or somebody else compacts, what could not be compacted here is gone sooner or later, and nothing is wrong.
+    // Lacking permission is harmless if etcd or another client compacts. A denied revision then disappears eventually.
     private async Task<bool> OthersCompactAsync(long last, CancellationToken stop)
     {
         if (refused > 0 && await IsCompactedAsync(refused, stop)) (othersCompact, refused) = (true, last);

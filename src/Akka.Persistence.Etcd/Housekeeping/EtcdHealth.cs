@@ -3,29 +3,29 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>How etcd is, in one word.</summary>
+/// <summary>The overall health status of the etcd cluster.</summary>
 public enum EtcdCondition
 {
-    /// <summary>All is well.</summary>
+    /// <summary>No problem was found.</summary>
     Healthy,
 
-    /// <summary>It serves, but a member is away, its database nears the quota, or it cannot be compacted.</summary>
+    /// <summary>etcd serves requests, but a member is unreachable, a database is near its quota, or compaction fails.</summary>
     Degraded,
 
-    /// <summary>It does not serve, or takes no writes.</summary>
+    /// <summary>etcd is unavailable or rejects writes.</summary>
     Unhealthy,
 }
 
-/// <summary>How etcd is.</summary>
-/// <param name="Condition">In one word.</param>
-/// <param name="Description">What is wrong, with which member, and what to do.</param>
-/// <param name="Members">One for each endpoint of the settings.</param>
+/// <summary>The result of an etcd health check.</summary>
+/// <param name="Condition">The overall status.</param>
+/// <param name="Description">The problems, the affected members and the remedies.</param>
+/// <param name="Members">The status of each configured endpoint.</param>
 public sealed record EtcdHealth(EtcdCondition Condition, string Description, IReadOnlyList<EtcdMember> Members)
 {
-    /// <summary>What is no fault but worth knowing, such as a right that is missing; empty: nothing.</summary>
+    /// <summary>Advice that does not affect the status, such as a missing permission. Empty if there is none.</summary>
     public string Hint { get; init; } = "";
 
-    /// <summary>Asks by connections of its own, for a program that has no actor system yet.</summary>
+    /// <summary>Checks health over a temporary connection, for programs that have no actor system yet.</summary>
     public static async Task<EtcdHealth> CheckAsync(EtcdSettings settings, CancellationToken cancel)
     {
         using var connection = new EtcdConnection(settings, TimeProvider.System);
@@ -33,11 +33,11 @@ public sealed record EtcdHealth(EtcdCondition Condition, string Description, IRe
     }
 }
 
-/// <summary>How the member at one endpoint is.</summary>
-/// <param name="Endpoint">Its client address.</param>
-/// <param name="Version">Of etcd; empty: not known.</param>
-/// <param name="IsLeader">Whether it leads the others.</param>
-/// <param name="Problem">A sentence; empty: none.</param>
-/// <param name="DatabaseSize">Bytes of the file; 0: not known.</param>
-/// <param name="DatabaseSizeInUse">Bytes of it that hold something; the rest is used again before the file grows, or freed by a defragmentation.</param>
+/// <summary>The status of the etcd member at one endpoint.</summary>
+/// <param name="Endpoint">The member's client address.</param>
+/// <param name="Version">The etcd version, or empty if unknown.</param>
+/// <param name="IsLeader">Whether the member is the leader.</param>
+/// <param name="Problem">A description of the member's problem, or empty.</param>
+/// <param name="DatabaseSize">The size of the database file in bytes, or 0 if unknown.</param>
+/// <param name="DatabaseSizeInUse">The bytes in use. The rest is reused before the file grows, or freed by defragmentation.</param>
 public sealed record EtcdMember(Uri Endpoint, string Version, bool IsLeader, string Problem, long DatabaseSize, long DatabaseSizeInUse);

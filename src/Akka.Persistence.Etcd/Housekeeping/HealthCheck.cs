@@ -5,7 +5,7 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>Asks every member how it is, all at once, so that whoever asks has an answer soon, also when etcd is away.</summary>
+/// <summary>Queries all members concurrently, so that the check returns quickly even when etcd is down.</summary>
 internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, EtcdSettings settings)
 {
     private static readonly TimeSpan MaxPatience = TimeSpan.FromSeconds(2);
@@ -34,8 +34,8 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         return new EtcdHealth(condition, words.Count > 0 ? string.Join(' ', words) : Healthy(members), members) { Hint = hint };
     }
 
-    /// <summary>Whether a read that needs a majority of the members is answered.</summary>
-    /// <returns>Null: it is.</returns>
+    /// <summary>Checks that a quorum read succeeds.</summary>
+    /// <returns>The failure, or null on success.</returns>
     public async Task<EtcdException?> ServesAsync(string what, CancellationToken stop)
     {
         var read = new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true };
@@ -46,7 +46,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
     {
         var (status, failure) = await connection.AskAsync("Status", endpoint, patience, (e, o) => e.Maintenance.StatusAsync(new StatusRequest(), o), stop);
 
-        // Some releases tell their status to root alone. Whoever says so is there.
+        // Some releases report their status only to root. A permission error proves that the member is up.
         if (failure?.Fault == EtcdFault.Permission) return new State(new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0), 0, Serves: true, IsSilent: true);
         if (status is null) return new State(new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0), 0, Serves: false, IsSilent: false);
 
@@ -62,7 +62,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
             + "Check that they are running and reachable from it."
         : null;
 
-    // etcd compares its quota with the size of the file, also where much of the file is free.
+    // etcd applies its quota to the file size, even if much of the file is free space.
     private string? Filling(EtcdEndpoint endpoint, StatusResponse status)
     {
         const double Near = 0.8;
@@ -100,6 +100,6 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
 
     private static string Hex(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <param name="IsSilent">It answers, but may not say how it is.</param>
+    /// <param name="IsSilent">The member responds, but the user may not read its status.</param>
     private sealed record State(EtcdMember Member, ulong Id, bool Serves, bool IsSilent);
 }

@@ -4,7 +4,7 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>Does from time to time, for one actor system, what etcd needs: compaction, and a look at its members and alarms.</summary>
+/// <summary>Runs periodic etcd compaction and health checks for one actor system.</summary>
 internal sealed class Housekeeper : IDisposable
 {
     private readonly HealthCheck health;
@@ -23,7 +23,7 @@ internal sealed class Housekeeper : IDisposable
         if (settings.StatusInterval is { } status) _ = EachAsync(status, LookAsync, clock, ended.Token);
     }
 
-    /// <summary>What was found last; null: nobody has looked yet, or is to.</summary>
+    /// <summary>The last health check result. Null before the first check, or if checks are disabled.</summary>
     public EtcdHealth? Latest => Volatile.Read(ref latest) is { } found ? WithCompaction(found) : null;
 
     public async Task<EtcdHealth> CheckHealthAsync(CancellationToken stop) => WithCompaction(await health.RunAsync(stop));
@@ -38,7 +38,7 @@ internal sealed class Housekeeper : IDisposable
             : found with { Description = $"{found.Description} {problem}" };
     }
 
-    // Once when something becomes wrong or changes, and once when all is well again.
+    // Logs only when a problem appears, changes or is resolved.
     private async Task LookAsync(CancellationToken stop)
     {
         var found = await health.RunAsync(stop);
@@ -66,7 +66,7 @@ internal sealed class Housekeeper : IDisposable
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // the actor system ends
+            // The actor system is shutting down.
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class Housekeeper : IDisposable
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            // The connection is closed under it while the actor system ends.
+            // Shutdown closed the connection during the call.
         }
     }
 }

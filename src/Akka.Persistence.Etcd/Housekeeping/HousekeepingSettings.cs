@@ -2,17 +2,17 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>What is done to etcd from time to time; what each setting means is said in reference.conf.</summary>
-/// <param name="CompactionInterval">Null: off.</param>
-/// <param name="StatusInterval">Null: off.</param>
+/// <summary>The intervals of periodic etcd maintenance, documented in reference.conf.</summary>
+/// <param name="CompactionInterval">Null if compaction is disabled.</param>
+/// <param name="StatusInterval">Null if health checks are disabled.</param>
 internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSpan? StatusInterval)
 {
     private static readonly TimeSpan Least = TimeSpan.FromSeconds(1);
 
     public static HousekeepingSettings Off { get; } = new(null, null);
 
-    /// <param name="config">The section <c>akka.persistence.etcd</c>, or what a plugin has in its place.</param>
-    /// <param name="path">Where that is, for messages.</param>
+    /// <param name="config">The section <c>akka.persistence.etcd</c>, or a plugin's own connection section.</param>
+    /// <param name="path">The section's path, for error messages.</param>
     /// <exception cref="ConfigurationException">A setting is out of range; the message names it.</exception>
     public static HousekeepingSettings From(Config config, string path) =>
         new(Interval(config, path, "compaction.interval"), Interval(config, path, "status-interval"));
