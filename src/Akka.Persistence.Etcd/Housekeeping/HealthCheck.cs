@@ -55,12 +55,16 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         return new State(member, status.Header.MemberId, Serves: unable is null, IsSilent: false);
     }
 
-    private static string? Unable(EtcdEndpoint endpoint, StatusResponse status) =>
-        status.IsLearner ? $"etcd at {endpoint} is a learner and cannot serve requests yet. "
-            + $"Promote it (etcdctl member promote {Hex(status.Header.MemberId)}), or remove it from the endpoints until it is promoted."
-        : status.Leader == 0 ? $"etcd at {endpoint} has no leader: it cannot reach a majority of the members. "
-            + "Check that they are running and reachable from it."
-        : null;
+    private static string? Unable(EtcdEndpoint endpoint, StatusResponse status)
+    {
+        if (status.IsLearner)
+            return $"etcd at {endpoint} is a learner and cannot serve requests yet. "
+                + $"Promote it (etcdctl member promote {Hex(status.Header.MemberId)}), or remove it from the endpoints until it is promoted.";
+        if (status.Leader == 0)
+            return $"etcd at {endpoint} has no leader: it cannot reach a majority of the members. "
+                + "Check that they are running and reachable from it.";
+        return null;
+    }
 
     // etcd applies its quota to the file size, even if much of the file is free space.
     private string? Filling(EtcdEndpoint endpoint, StatusResponse status)
