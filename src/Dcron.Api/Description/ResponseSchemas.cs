@@ -9,7 +9,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Api.Description;
 
-/// <summary>Generates the schemas of responses. The record <c>XResponse</c> is the schema <c>X</c>; other records are described where they are used.</summary>
+/// <summary>Generates response schemas. The record <c>XResponse</c> becomes the schema <c>X</c>; other records are inlined.</summary>
 internal static class ResponseSchemas
 {
     private const string Suffix = "Response";
@@ -35,7 +35,7 @@ internal static class ResponseSchemas
     {
         var member = context.PropertyInfo;
         var declared = member?.Attribute<SchemaAttribute>();
-        // An optional member is left out instead of being null. The schema Next admits null itself.
+        // An optional member is omitted instead of null. The schema Next already allows null.
         var nullable = member is { IsGetNullable: true } && member.Attribute<OmitEmptyAttribute>() is null or { With: not null } && declared?.Name != "Next";
         var name = declared is { OfItems: false } ? declared.Name : context.Path.IsEmpty ? null : NameOf(context.TypeInfo.Type);
 
@@ -51,7 +51,7 @@ internal static class ResponseSchemas
 
     private static JsonObject Inline(JsonTypeInfo type, JsonNode generated, bool nullable)
     {
-        // The exporter admits any value for a JsonElement. Responses use it for documents.
+        // The exporter allows any value for a JsonElement, but responses use it only for objects.
         var schema = generated as JsonObject ?? new JsonObject { ["type"] = "object", ["additionalProperties"] = true };
         var kind = (string)(schema["type"] is JsonArray kinds ? kinds[0] : schema["type"])!;
         schema["type"] = nullable ? ArrayOf([kind, "null"]) : (JsonNode)kind;

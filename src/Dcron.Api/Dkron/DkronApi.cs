@@ -9,10 +9,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// The API of Dkron v4 under <c>/v1</c>, with <c>/health</c> and <c>/debug/vars</c>, over the same cluster as the native one and apart
-/// from it: Dkron's clients rely on answers that the native API gives differently.
-/// </summary>
+/// <summary>The Dkron v4 API: <c>/v1</c>, <c>/health</c> and <c>/debug/vars</c>. It has its own pipeline, because Dkron clients rely on responses that differ from the native API's.</summary>
 public static class DkronApi
 {
     // Liveness probes call /health, and commonly time out after a second. They must succeed during a failover.
@@ -23,14 +20,14 @@ public static class DkronApi
         .AddSingleton<DkronSubmissions>()
         .AddScoped<DkronLiveOutput>();
 
-    /// <summary>To be called before anything else that answers requests.</summary>
+    /// <summary>Call this before adding any other middleware that handles requests.</summary>
     public static WebApplication UseDkronApi(this WebApplication app)
     {
         var guard = new DkronGuard(app.Services.GetRequiredService<ApiSettings>(), app.Services.GetRequiredService<DkronSettings>());
         var errors = new DkronErrors(app.Services.GetRequiredService<ILogger<DkronErrors>>());
         app.MapWhen(http => IsDkrons(http.Request), branch =>
         {
-            // Routes of the rest of the application, a page for everything unknown among them, have no say here.
+            // Discard any endpoint that the main pipeline matched, such as its fallback page.
             branch.Use((http, next) =>
             {
                 http.SetEndpoint(null);
@@ -54,10 +51,10 @@ public static class DkronApi
 
     private static void Map(IEndpointRouteBuilder app)
     {
-        // Out of the native API's description.
+        // These routes are excluded from the native OpenAPI document.
         app.MapGet("/health", HealthAsync).ExcludeFromDescription().Open();
         app.MapGet("/debug/vars", VariablesAsync).ExcludeFromDescription().Needs(Right.See);
-        // Where Dkron has its web pages, and people their bookmarks.
+        // Redirects bookmarks of Dkron's web UI.
         app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription().Open();
         var v1 = app.MapGroup("/v1").ExcludeFromDescription();
         DkronMembersApi.Map(v1);
@@ -110,7 +107,7 @@ public static class DkronApi
         }
         catch (SchedulerUnavailableException)
         {
-            // Then nothing is scheduled that could be counted.
+            // Without a scheduler, there are no scheduled jobs to count.
         }
 
         return DkronReply.Json(StatusCodes.Status200OK, json =>

@@ -5,7 +5,7 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Answers whatever goes wrong, and whatever has no route, in Dkron's way: with a plain text or nothing.</summary>
+/// <summary>Reports errors and unknown routes as Dkron does: with plain text or an empty body.</summary>
 internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
 {
     public async Task AnswerAsync(HttpContext http, RequestDelegate next)
@@ -36,7 +36,7 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         }
     }
 
-    // Dkron's router has no 405.
+    // Dkron's router never returns 405.
     private static bool FoundNoRoute(HttpContext http) =>
         http.Response.StatusCode == StatusCodes.Status405MethodNotAllowed
         || (http.Response.StatusCode == StatusCodes.Status404NotFound && http.GetEndpoint() is null);

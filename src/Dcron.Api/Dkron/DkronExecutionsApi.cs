@@ -10,18 +10,18 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Dkron's requests about executions.</summary>
+/// <summary>Execution endpoints of the Dkron API.</summary>
 internal static class DkronExecutionsApi
 {
-    /// <summary>Firings in a list. Dkron keeps a hundred executions of a job, on however many nodes.</summary>
+    /// <summary>Dkron keeps 100 executions per job, regardless of the number of nodes.</summary>
     private const int MaxFirings = 100;
 
-    // Where a single one is looked for, beyond the list.
+    // Limits how far the history is searched for a single execution.
     private const int MaxPages = 100;
 
     private const int ReadsAtOnce = 8;
 
-    /// <summary>Of the output of what runs a list of all shows the last bytes, as Dkron shows the latest.</summary>
+    /// <summary>Bytes of output per execution in <c>/busy</c>. Like Dkron, it shows the most recent output.</summary>
     private const int MaxBusyOutput = 4096;
 
     private const int MaxDays = 366;
@@ -31,13 +31,13 @@ internal static class DkronExecutionsApi
     public static void Map(IEndpointRouteBuilder v1)
     {
         v1.MapGet("/jobs/{job}/executions", ListAsync).Needs(Right.See);
-        // Where clients of before 0.9.5 look for it.
+        // The route that clients used before Dkron 0.9.5.
         v1.MapGet("/executions/{job}", ListAsync).Needs(Right.See);
         v1.MapDelete("/jobs/{job}/executions", DeleteAsync).Needs(Right.Edit);
         v1.MapGet("/jobs/{job}/executions/{id}", ShowAsync).Needs(Right.See);
-        // A client that was generated from an old description posts.
+        // Clients generated from an old OpenAPI document use POST.
         v1.MapMethods("/busy", GetOrPost, BusyAsync).Needs(Right.See);
-        // For the chart of the web UI, from 4.1 on.
+        // Used by the chart in Dkron's web UI since 4.1.
         v1.MapGet("/stats", StatsAsync).Needs(Right.See);
     }
 
@@ -104,7 +104,7 @@ internal static class DkronExecutionsApi
 
     private static IEnumerable<DkronExecution> All(ExecutionView view) => view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
 
-    // What is armed ahead comes first and is none of Dkron's yet.
+    // Skips armed executions, which are listed first but have no Dkron equivalent until they start.
     private static async Task<List<ExecutionView>> NewestAsync(JobId job, IDcronClient client, CancellationToken cancel)
     {
         var newest = new List<ExecutionView>();
@@ -120,7 +120,7 @@ internal static class DkronExecutionsApi
         return newest;
     }
 
-    // Lists come without output. Each is cut as soon as it is read: all of them whole may be more than there is memory for.
+    // Lists omit output. Each output is truncated as it is read, because together they may not fit in memory.
     private static async Task<List<DkronExecution>> WithOutputAsync(List<ExecutionView> firings, int? limit, IDcronClient client, CancellationToken cancel)
     {
         var read = new DkronExecution[firings.Count][];
@@ -145,7 +145,7 @@ internal static class DkronExecutionsApi
         return null;
     }
 
-    // As in Dkron: newest first unless another order than DESC is asked for, and nothing in an order that it does not know.
+    // As in Dkron: the order defaults to DESC, and an unknown sort key returns an empty list.
     private static List<DkronExecution> Sort(List<DkronExecution> executions, IQueryCollection query)
     {
         Comparison<DkronExecution>? order = query["_sort"].ToString() switch

@@ -3,11 +3,7 @@ using Dcron.Api.Http;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// Says which pages may call Dkron's API, in the manner of CORS. Dkron lets any page of any site; on a node without authentication that
-/// would hand its shell to whatever page somebody has open. Here: the node's own pages, those of this machine where the node is called
-/// by a loopback name, and the origins of <c>dcron.http.origins</c>.
-/// </summary>
+/// <summary>Applies CORS to the Dkron API. Dkron allows every origin, which on a node without authentication would let any open web page run commands. This allows only the node's own origin, those in <c>dcron.http.origins</c>, and loopback origins if the request is addressed to a loopback host.</summary>
 internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
 {
     private readonly BrowserGuard hosts = new(api);
@@ -28,7 +24,7 @@ internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
         response.Headers.AccessControlAllowMethods = "GET, POST, PUT, PATCH, DELETE";
         response.Headers.AccessControlAllowHeaders = request.Headers.AccessControlRequestHeaders is { Count: > 0 } asked ? asked : "*";
         response.Headers.AccessControlMaxAge = "600";
-        // A browser asks for it where the page comes from farther away than this node is.
+        // Browsers send this header when the page is on a less private network than this node.
         if (request.Headers.ContainsKey("Access-Control-Request-Private-Network")) response.Headers["Access-Control-Allow-Private-Network"] = "true";
         return DkronReply.Empty(StatusCodes.Status204NoContent).ExecuteAsync(http);
     }

@@ -6,13 +6,10 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Dkron's requests about jobs.</summary>
+/// <summary>Job endpoints of the Dkron API.</summary>
 internal static class DkronJobsApi
 {
-    /// <summary>
-    /// Dkron answers when the run has ended, and clients go on to read what became of it. A short run has ended by then here too; a long one
-    /// keeps nobody waiting, who would lose patience and start it twice.
-    /// </summary>
+    /// <summary>Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A longer one could make a client time out and start the job twice.</summary>
     private static readonly TimeSpan RunPatience = TimeSpan.FromMilliseconds(500);
 
     private static readonly string[] PostOrPatch = [HttpMethods.Post, HttpMethods.Patch];
@@ -22,7 +19,7 @@ internal static class DkronJobsApi
         v1.MapGet("/jobs", ListAsync).Needs(Right.See);
         v1.MapMethods("/jobs", PostOrPatch, SaveAsync).Needs(Right.Edit);
         v1.MapGet("/jobs/{job}", ShowAsync).Needs(Right.See);
-        // Dkron looks at the name in the body alone.
+        // Dkron ignores the name in the path and uses the one in the body.
         v1.MapPut("/jobs/{job}", SaveAsync).Needs(Right.Edit);
         v1.MapDelete("/jobs/{job}", DeleteAsync).Needs(Right.Edit);
         v1.MapPost("/jobs/{job}", RunAsync).Needs(Right.Operate);
@@ -64,7 +61,7 @@ internal static class DkronJobsApi
         }
 
         var (job, notes) = await jobs.SaveAsync(sent, dryRun: false, http.RequestAborted);
-        // The value is not looked at: "runoncreate=false" runs too.
+        // The value is ignored: "runoncreate=false" also runs the job.
         if (query.ContainsKey("runoncreate")) notes = [.. notes, .. await RunNewAsync(jobs, job.Name, http.RequestAborted)];
         return DkronReply.Json(
             StatusCodes.Status201Created, json => DkronJobWriter.WriteSaved(json, job, sent), location: http.Request.PathBase + "/v1/jobs/" + Uri.EscapeDataString(job.Name), notes: notes);
@@ -84,7 +81,7 @@ internal static class DkronJobsApi
         try
         {
             var results = await DkronRestore.RunAsync(file, importer, http.RequestAborted);
-            // A text that holds JSON: that is how Dkron answers it.
+            // Dkron returns the JSON array encoded as a JSON string.
             return DkronReply.Json(StatusCodes.Status200OK, json => json.WriteStringValue(results));
         }
         catch (Exception e) when (e is GoJsonException or DkronRefusal)
@@ -97,7 +94,7 @@ internal static class DkronJobsApi
         ? DkronReply.Empty(StatusCodes.Status404NotFound)
         : DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, job), total: null, location?.ToUriComponent());
 
-    // The job is saved: whatever keeps it from running is not a failure of the request.
+    // The job is already saved, so a failure to run it does not fail the request.
     private static async Task<string[]> RunNewAsync(DkronJobs jobs, string name, CancellationToken cancel)
     {
         try

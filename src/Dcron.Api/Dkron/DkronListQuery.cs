@@ -3,7 +3,7 @@ using Dcron.Application.Dkron;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Filter, order and slice of a list of jobs, as its query asks.</summary>
+/// <summary>Filters, sorts and pages a job list according to the query string.</summary>
 internal static class DkronListQuery
 {
     private static readonly Dictionary<string, Comparison<DkronJob>> Orders = new(StringComparer.Ordinal)
@@ -25,8 +25,8 @@ internal static class DkronListQuery
         ["next"] = (a, b) => Nullable.Compare(a.Next, b.Next),
     };
 
-    /// <summary>Those of the page, and how many match in all.</summary>
-    /// <exception cref="DkronRefusal">There is no such order.</exception>
+    /// <summary>Returns the requested page and the total number of matching jobs.</summary>
+    /// <exception cref="DkronRefusal">The sort key is unknown.</exception>
     public static (List<DkronJob> Page, int Total) Apply(IEnumerable<DkronJob> jobs, IQueryCollection query)
     {
         var matching = jobs.Where(job => Matches(job, query)).ToList();
@@ -34,7 +34,7 @@ internal static class DkronListQuery
         return (Slice(matching, query), matching.Count);
     }
 
-    /// <summary>Whether all jobs by name are asked for: then what is outside of the page need not be looked at.</summary>
+    /// <summary>If true, the caller only needs to convert the jobs on the requested page.</summary>
     public static bool IsByNameAlone(IQueryCollection query) =>
         Text(query, "_sort") is "" or "id" or "name" && Text(query, "_order") != "DESC"
         && !query.Keys.Any(key => key is "q" or "status" or "disabled" || MetadataName(key) is not null);
@@ -61,7 +61,7 @@ internal static class DkronListQuery
         return disabled.Length == 0 || disabled == (job.Disabled ? "true" : "false");
     }
 
-    // "metadata[]", as some generated clients write a list, asks for nothing.
+    // Some generated clients send "metadata[]" for a list. It is not a filter.
     private static string? MetadataName(string key)
     {
         const string start = "metadata[";

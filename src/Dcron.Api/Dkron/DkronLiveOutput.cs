@@ -7,19 +7,19 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>What running executions have written by now, read from the nodes that run them.</summary>
+/// <summary>Reads the output of running executions from their nodes.</summary>
 internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
-    /// <summary>Beyond this many, what runs is shown without output.</summary>
+    /// <summary>Further running executions are listed without output.</summary>
     private const int MaxRead = 100;
 
     private const int ReadsAtOnce = 8;
 
-    /// <summary>A node that answers more slowly does not hold up the list.</summary>
+    /// <summary>Keeps a slow node from delaying the list.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <summary>The same executions; those that run have their output.</summary>
-    /// <param name="limit">Bytes of each, the last ones; null: all.</param>
+    /// <summary>Returns the executions, with the current output added to the running ones.</summary>
+    /// <param name="limit">How many trailing bytes of each output to keep, or null for all.</param>
     public async Task<List<DkronExecution>> AddAsync(List<DkronExecution> executions, int? limit, CancellationToken cancel)
     {
         var running = Enumerable.Range(0, executions.Count).Where(i => executions[i].Finished is null).Take(MaxRead).ToList();
@@ -41,10 +41,10 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         }
         catch (Exception e) when (e is OperationCanceledException or SchedulerUnavailableException)
         {
-            // What has come by now is shown; the whole is there when it has ended.
+            // Return the partial output. All of it is available once the execution ends.
         }
 
-        // As of what has ended; only the job tells whether a status line is the work's own or what a command printed.
+        // Strip the HTTP status line, as for finished executions. Check the job type, because a command could print the same line.
         return jobs.Current.Find(execution.Of.Job)?.Definition.Work is HttpWork ? HttpOutput.WithoutStatus(output.ToString()) : output.ToString();
     }
 }

@@ -10,7 +10,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Dkron's requests about the cluster.</summary>
+/// <summary>Cluster endpoints of the Dkron API.</summary>
 internal static class DkronMembersApi
 {
     private static readonly string[] SerfZeros =
@@ -65,7 +65,7 @@ internal static class DkronMembersApi
     private static async Task<IResult> LeaveAsync(HttpContext http, IDcronClient client, NodeService service, DkronSettings settings)
     {
         var nodes = await client.ListNodesAsync(http.RequestAborted);
-        // Dkron has no safety check here, and answers before it leaves.
+        // Dkron has no safety check here, and responds before it leaves.
         var note = new OperatorNote("asked for through the Dkron API", "");
         http.Response.OnCompleted(() => service.LeaveAsync(settings.NodeName, note, force: true, CancellationToken.None));
         return DkronReply.Json(StatusCodes.Status200OK, json =>
@@ -118,7 +118,7 @@ internal static class DkronMembersApi
         json.WriteEndObject();
     }
 
-    // A node's own tags win: none is reserved.
+    // A node's own tags override these defaults; no tag name is reserved.
     private static void WriteTags(Utf8JsonWriter json, NodeView node)
     {
         var tags = new SortedDictionary<string, string>(StringComparer.Ordinal)
@@ -152,7 +152,7 @@ internal static class DkronMembersApi
             : (node.Address, 0);
     }
 
-    // The UI keeps its rows by it, so it must be the same at each request.
+    // Dkron's UI uses this as the row key, so it must not change between requests.
     private static Guid StableId(NodeView node)
     {
         Span<byte> bytes = stackalloc byte[16];

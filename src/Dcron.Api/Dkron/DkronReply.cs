@@ -6,10 +6,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// An answer as Dkron gives it: JSON in which <c>&lt; &gt; &amp;</c> are escaped, a plain text, or a bare status. <c>?pretty</c>, with
-/// whatever value, indents.
-/// </summary>
+/// <summary>A Dkron-style response: JSON with <c>&lt; &gt; &amp;</c> escaped, plain text, or only a status code. <c>?pretty</c> with any value indents the JSON.</summary>
 internal sealed class DkronReply : IResult
 {
     public const string JsonType = "application/json; charset=utf-8";
@@ -23,13 +20,13 @@ internal sealed class DkronReply : IResult
 
     private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text) => (this.status, this.json, this.text) = (status, json, text);
 
-    /// <summary>How many there are before slicing, for <c>X-Total-Count</c>; null: the header is left out.</summary>
+    /// <summary>The item count before paging, for <c>X-Total-Count</c>. Null omits the header.</summary>
     public int? Total { get; init; }
 
-    /// <summary>For the header <c>Location</c>; null: left out.</summary>
+    /// <summary>The <c>Location</c> header, or null to omit it.</summary>
     public string? Location { get; init; }
 
-    /// <summary>What the answer does not show and its reader should know, for the header <c>X-Dcron-Note</c>.</summary>
+    /// <summary>Additional information for the client, sent as <c>X-Dcron-Note</c> headers.</summary>
     public IReadOnlyCollection<string> Notes { get; init; } = [];
 
     private bool IsSafeToRetry { get; init; } = true;
@@ -77,7 +74,7 @@ internal sealed class DkronReply : IResult
         return EscapeHtml(buffer.WrittenMemory);
     }
 
-    // The three occur in JSON within texts only, and there an escape is always allowed.
+    // In JSON these characters occur only inside strings, where escaping is always valid.
     private static ReadOnlyMemory<byte> EscapeHtml(ReadOnlyMemory<byte> written)
     {
         if (written.Span.IndexOfAny("<>&"u8) < 0) return written;
@@ -91,6 +88,6 @@ internal sealed class DkronReply : IResult
         return escaped.WrittenMemory;
     }
 
-    // Headers carry no other characters.
+    // Header values must be printable ASCII.
     private static string Ascii(string note) => new([.. note.Take(LongestNote).Select(c => c is >= ' ' and <= '~' ? c : '?')]);
 }

@@ -5,12 +5,12 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Restores a backup, which is the answer to <c>GET /v1/jobs</c> as a file.</summary>
+/// <summary>Restores a Dkron backup, which is a saved response of <c>GET /v1/jobs</c>.</summary>
 internal static class DkronRestore
 {
     private const int MaxBytes = 256 * 1024 * 1024;
 
-    /// <summary>The field <c>file</c> of a multipart form; null: there is none.</summary>
+    /// <summary>Returns the <c>file</c> field of a multipart form, or null if it is missing.</summary>
     public static async Task<IFormFile?> FileAsync(HttpRequest request)
     {
         if (!request.HasFormContentType) return null;
@@ -22,14 +22,14 @@ internal static class DkronRestore
         }
         catch (Exception e) when (e is InvalidDataException or IOException and not BadHttpRequestException)
         {
-            // It is declared as a form and is none, or ends in the middle.
+            // The form is malformed or truncated.
             return null;
         }
     }
 
-    /// <returns>A JSON array of one line a job.</returns>
-    /// <exception cref="GoJsonException">The file is no JSON array of jobs.</exception>
-    /// <exception cref="DkronRefusal">A job is not acceptable.</exception>
+    /// <returns>A JSON array with one result string per job.</returns>
+    /// <exception cref="GoJsonException">The file is not a JSON array of jobs.</exception>
+    /// <exception cref="DkronRefusal">A job is invalid.</exception>
     public static async Task<string> RunAsync(IFormFile file, DkronImporter importer, CancellationToken cancel)
     {
         var results = await importer.RestoreAsync(await ReadAsync(file, cancel), cancel);

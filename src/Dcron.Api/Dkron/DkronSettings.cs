@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>What the Dkron API has to know of its node.</summary>
-/// <param name="NodeName">For the header <c>X-Whom</c>, and to tell whether this node schedules.</param>
-/// <param name="Origins">Pages of these origins may call it, besides its own and those of this machine; <c>*</c>: pages of any.</param>
+/// <summary>Node settings that the Dkron API needs.</summary>
+/// <param name="NodeName">Used for the <c>X-Whom</c> header, and to check whether this node is the active scheduler.</param>
+/// <param name="Origins">Allowed CORS origins besides the node's own and loopback ones. <c>*</c> allows all.</param>
 public sealed record DkronSettings(string NodeName, ImmutableArray<string> Origins)
 {
     public static string Version => typeof(DkronSettings).Assembly.GetName().Version!.ToString(fieldCount: 3);

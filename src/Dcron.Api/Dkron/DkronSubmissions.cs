@@ -4,7 +4,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>Whether this node takes new and changed jobs by Dkron's API. As in Dkron it is this node's alone, and forgotten when it restarts.</summary>
+/// <summary>Pauses job creation and updates through the Dkron API. As in Dkron, the flag is per node and resets on restart.</summary>
 internal sealed class DkronSubmissions
 {
     private volatile bool paused;

@@ -1,12 +1,9 @@
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// Error texts under <c>/v1</c> are a compatibility contract: Dkron has no error codes, so its clients match on text. Many of the messages
-/// are shared with the native API, where they may be reworded. Rewording one needs a row here.
-/// </summary>
+/// <summary>Error texts under <c>/v1</c> are a compatibility contract: Dkron has no error codes, so its clients match on text. If you reword a message that is shared with the native API, add a row here.</summary>
 internal static partial class DkronWording
 {
-    // Applied in order. A message with values in it has one row for each changed phrase between them.
+    // Applied in order. A message with interpolated values needs one row per changed phrase.
     private static readonly (string Current, string Released)[] Phrases =
     [
         // Job validation
@@ -135,7 +132,7 @@ internal static partial class DkronWording
         ("to resume it or override the pause", "to lift or override that pause"),
     ];
 
-    /// <summary>The message as <c>/v1</c> has always worded it.</summary>
+    /// <summary>Returns the message in the wording that <c>/v1</c> was released with.</summary>
     public static string Released(string message) =>
         Phrases.Concat(StoragePhrases).Aggregate(message, (text, phrase) => text.Replace(phrase.Current, phrase.Released, StringComparison.Ordinal));
 }

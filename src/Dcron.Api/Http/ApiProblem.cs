@@ -5,15 +5,15 @@ using Dcron.Core.Channels;
 
 namespace Dcron.Api.Http;
 
-/// <summary>One refusal, answered as problem details (RFC 9457).</summary>
-/// <param name="Detail">What happened, to which thing, and what to do.</param>
-/// <param name="Fields">What is wrong, field by field; empty where the refusal is about no field.</param>
-/// <param name="TraceId">By which the log tells more; only for faults.</param>
+/// <summary>An error response in the problem details format (RFC 9457).</summary>
+/// <param name="Detail">What happened, to which resource, and how to fix it.</param>
+/// <param name="Fields">Validation errors by field. Empty if the error is not about a field.</param>
+/// <param name="TraceId">Identifies the log entry. Set only for internal errors.</param>
 public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<Problem> Fields, string? TraceId = null) : IResult
 {
     private const string ContentType = "application/problem+json";
 
-    // Problems of the document as a whole have no field; no field of a document is named so.
+    // The key for errors about the whole document. No document has a field with this name.
     private const string WholeBody = "body";
 
     public ApiProblem(ProblemKind kind, string detail)
@@ -27,7 +27,7 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
 
     public static ApiProblem InvalidChannelName(string name) => InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
 
-    /// <summary>False: there is no <c>Retry-After</c>, which some clients follow by themselves.</summary>
+    /// <summary>If false, <c>Retry-After</c> is omitted, because some clients retry automatically when they see it.</summary>
     public bool IsSafeToRetry { get; init; } = true;
 
     public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidQuery, Problem.Summary(fields), fields);

@@ -2,15 +2,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Api.Http;
 
-/// <summary>What the API has to know of the node's configuration.</summary>
-/// <param name="Host">The name or address that <c>dcron.http.host</c> gives; requests addressed to it are answered.</param>
-/// <param name="AllowInsecure"><c>dcron.security.allow-insecure</c>: answer requests addressed to any host name.</param>
+/// <summary>Node settings that the API needs.</summary>
+/// <param name="Host"><c>dcron.http.host</c>. Requests addressed to this host are accepted.</param>
+/// <param name="AllowInsecure"><c>dcron.security.allow-insecure</c>: accept requests addressed to any host name.</param>
 public sealed record ApiSettings(string Host, bool AllowInsecure)
 {
-    /// <summary><c>dcron.http.public-url</c>: where browsers reach the node behind a proxy; null: there is none.</summary>
+    /// <summary><c>dcron.http.public-url</c>: the node's URL behind a reverse proxy, or null.</summary>
     public Uri? PublicUrl { get; init; }
 
-    /// <summary>Requests addressed to its names are answered too; null: there is none.</summary>
+    /// <summary>The server certificate, if any. Requests addressed to its host names are also accepted.</summary>
     public X509Certificate2? Certificate { get; init; }
 
     /// <summary><c>dcron.http.requests-per-client</c>.</summary>

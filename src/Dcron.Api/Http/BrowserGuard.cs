@@ -3,12 +3,7 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Keeps web pages away from a node that asks nobody who they are. A page of another site can make a browser on this machine send
-/// requests to loopback: as itself, which its <c>Origin</c> gives away, or after pointing its own name at 127.0.0.1 (DNS rebinding), which
-/// the <c>Host</c> gives away. Programs send no <c>Origin</c> and are not affected. Bodies must be declared as JSON besides, which a plain
-/// HTML form cannot do.
-/// </summary>
+/// <summary>Protects a node without authentication from other sites' pages, which can make a local browser send requests to loopback. The <c>Origin</c> check stops cross-site requests, and the <c>Host</c> check stops DNS rebinding. Other clients send no <c>Origin</c> and are unaffected. Request bodies must also be declared as JSON, which a plain HTML form cannot do.</summary>
 internal sealed class BrowserGuard(ApiSettings settings)
 {
     public Task AdmitAsync(HttpContext http, RequestDelegate next)
@@ -26,7 +21,7 @@ internal sealed class BrowserGuard(ApiSettings settings)
             + "If a reverse proxy forwards that name, set dcron.http.public-url to the proxy's URL.");
     }
 
-    // A rebound name is always a name: whoever writes an address means this machine. HTTP/1.0 has no Host, and browsers do not speak it.
+    // IP addresses are safe, because DNS rebinding needs a host name. An empty Host means HTTP/1.0, which browsers do not use.
     private bool Trusted(string host) =>
         host.Length == 0
         || host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
@@ -46,11 +41,11 @@ internal sealed class BrowserGuard(ApiSettings settings)
         return null;
     }
 
-    /// <summary>A page of <c>dcron.http.public-url</c>: behind a proxy, the node's own.</summary>
+    /// <summary>Whether the origin is that of <c>dcron.http.public-url</c>, the node's own behind a proxy.</summary>
     public bool IsPublic(string? origin) =>
         settings.PublicUrl is { } url && string.Equals(origin, url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase);
 
-    // The scheme is left out: behind a proxy that ends TLS the page is https and the request is http.
+    // The scheme is not compared: behind a TLS-terminating proxy, the page is https and the request is http.
     public static bool SameHost(string? origin, HostString host) =>
         Uri.TryCreate(origin, UriKind.Absolute, out var page)
         && page.Scheme is "http" or "https"

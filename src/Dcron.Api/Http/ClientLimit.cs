@@ -6,10 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Bounds how many requests to the API are worked on at once for one address, so that a client that floods holds up nobody else. Streams do
-/// not count, nor does the UI: they wait more than they work.
-/// </summary>
+/// <summary>Limits concurrent API requests per client address, so that one client cannot starve the others. Streams and the UI are exempt, because they are mostly idle.</summary>
 internal static class ClientLimit
 {
     public static IServiceCollection AddClientLimit(this IServiceCollection services)
@@ -19,7 +16,7 @@ internal static class ClientLimit
         return services;
     }
 
-    /// <summary>The same limit and counters, for an API that words the refusal differently.</summary>
+    /// <summary>Applies the same limit and counters with a different error message.</summary>
     public static IApplicationBuilder UseClientLimit(this IApplicationBuilder app, Func<string, string> reword)
     {
         var refusal = TooMany(app.ApplicationServices.GetRequiredService<ApiSettings>());

@@ -5,11 +5,8 @@ using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Seals what a browser carries to the provider and back, so that whichever api node it comes back to can open it. ASP.NET's own keys are each
-/// node's alone.
-/// </summary>
-/// <param name="sharedKey">The same on all api nodes; empty: not heard yet.</param>
+/// <summary>Encrypts data with the cluster key, so that any API node can decrypt it, such as the sign-in state that a browser brings back from the identity provider. ASP.NET's own keys are per node.</summary>
+/// <param name="sharedKey">Returns the key that all API nodes share. Empty until this node has received it.</param>
 internal sealed class ClusterProtector(Func<ImmutableArray<byte>> sharedKey, string purposes = "") : IDataProtector
 {
     private ReadOnlySpan<byte> Key =>

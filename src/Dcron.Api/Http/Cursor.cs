@@ -10,10 +10,7 @@ using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// A place in a list as clients see it: opaque, and bound to its list by a checksum, so that a mangled cursor or one of another list is
-/// refused here and never reaches a store.
-/// </summary>
+/// <summary>An opaque pagination cursor. A checksum binds it to its list, so a corrupt cursor or one from another list is rejected before it reaches a store.</summary>
 public static class Cursor
 {
     private const int LongestText = 2048;
@@ -41,16 +38,13 @@ public static class Cursor
         return true;
     }
 
-    /// <summary>
-    /// For a list that is filtered after it is read: its place may name an entry that the caller must not see, so it is encrypted for callers
-    /// limited to labels. Every api node can read it until the active scheduler changes.
-    /// </summary>
+    /// <summary>Writes a cursor for a list that is filtered after it is read. The position may name an entry that the caller must not see, so it is encrypted for label-restricted callers. Every API node can read it until the active scheduler changes.</summary>
     public static string WriteFiltered(HttpContext http, string list, string place) =>
         http.RequestServices.GetRequiredService<CallerContext>().Caller is { IsLimited: true }
             ? Base64Url.EncodeToString(Protector(http, list).Protect(Encoding.UTF8.GetBytes(place.PadRight(PaddedLength, '\0'))))
             : Write(list, place);
 
-    /// <summary>Null: it is not an encrypted cursor of this list.</summary>
+    /// <summary>Returns null if the text is not an encrypted cursor of this list.</summary>
     public static string? Decrypt(HttpContext http, string list, string text)
     {
         if (text.Length > LongestText || !Base64Url.IsValid(text)) return null;

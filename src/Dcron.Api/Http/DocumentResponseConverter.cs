@@ -7,10 +7,10 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Writes the members of a document, then those of its record, as one object. Extension data would come last, and need parsing first.</summary>
+/// <summary>Writes a document's members followed by its record's members, as one object. JSON extension data would come last and would have to be parsed first.</summary>
 internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : DocumentResponse
 {
-    // A new one for each job of a list would be most of what the request allocates.
+    // Reused, because a buffer per listed job would dominate the request's allocations.
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? scratch;
 

@@ -1,6 +1,6 @@
 namespace Dcron.Api.Http;
 
-/// <summary>HEAD is answered like GET: the server leaves out the body. What never ends would keep the connection for ever, and is not asked for by HEAD.</summary>
+/// <summary>Makes GET routes accept HEAD; the server omits the body. Event streams are excluded, because they would hold the connection open forever.</summary>
 internal static class HeadRequests
 {
     private static readonly string[] GetAndHead = [HttpMethods.Get, HttpMethods.Head];

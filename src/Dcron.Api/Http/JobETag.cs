@@ -5,10 +5,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// The entity tag of a job: its revision and when it was created. It names the definition, which is what clients change, and not how far the
-/// job has been carried out.
-/// </summary>
+/// <summary>A job's ETag: its revision and creation time. It identifies the definition, which clients edit, and ignores the execution state.</summary>
 internal static class JobETag
 {
     private const char Between = '-';
@@ -23,7 +20,7 @@ internal static class JobETag
         : $"Job '{changed.Job}' is now at revision {changed.Present.Revision}, with ETag {Of(changed.Present)}. Nothing was changed. Fetch the job again "
             + "before retrying.");
 
-    /// <summary>Whether the tag is one that a job may have.</summary>
+    /// <summary>Returns false if the tag is not a valid job ETag.</summary>
     public static bool TryRead(EntityTagHeaderValue tag, out JobVersion version)
     {
         version = default;

@@ -14,11 +14,11 @@ internal sealed class JsonAnswer(byte[] body, int status, string contentType) : 
         Converters = { new DocumentResponseConverter<JobResponse>(), new DocumentResponseConverter<CalendarResponse>() },
     };
 
-    /// <summary>Serializes all of it before the first byte leaves, so that an error can still become a problem.</summary>
+    /// <summary>Serializes the whole response before sending it, so that an error can still be reported as problem details.</summary>
     public static JsonAnswer Of<T>(T response, int status = StatusCodes.Status200OK, string contentType = ContentType) =>
         new(JsonSerializer.SerializeToUtf8Bytes(response, TypeOf<T>()), status, contentType);
 
-    /// <summary>For a response that can be long: it is sent while it is serialized.</summary>
+    /// <summary>Sends a potentially large response while serializing it.</summary>
     public static IResult Streamed<T>(T response) => TypedResults.Json(response, TypeOf<T>(), ContentType);
 
     public static IResult List<T>(IEnumerable<T> items, string? next = null) => Streamed(new ListResponse<T>([.. items], next));

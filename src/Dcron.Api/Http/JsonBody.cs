@@ -7,10 +7,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// A request's body: one JSON object of at most 1 MiB, or the refusal to answer with. Members given twice, and texts that are no
-/// Unicode, are for the reader of the object to refuse, who can name them.
-/// </summary>
+/// <summary>A request body parsed as one JSON object of at most 1 MiB, or the error to return. The caller checks for duplicate members and invalid Unicode, because it can name the field.</summary>
 public sealed class JsonBody : IDisposable
 {
     public const int MaxBytes = 1024 * 1024;
@@ -28,7 +25,7 @@ public sealed class JsonBody : IDisposable
 
     public ApiProblem? Refusal { get; }
 
-    /// <summary>The object; only where there is no refusal.</summary>
+    /// <summary>The parsed object. Valid only if <see cref="Refusal"/> is null.</summary>
     public JsonElement Root => this.document?.RootElement ?? default;
 
     public void Dispose() => this.document?.Dispose();
@@ -41,7 +38,7 @@ public sealed class JsonBody : IDisposable
 
     private static ApiProblem? RefuseDeclared(HttpRequest request) => request.ContentLength > MaxBytes ? TooLarge() : RefuseDeclared(request, or: null);
 
-    /// <param name="or">Another type that the request takes.</param>
+    /// <param name="or">Another accepted media type, which the error message mentions.</param>
     internal static ApiProblem? RefuseDeclared(HttpRequest request, string? or)
     {
         if (request.Headers.ContentEncoding.Count > 0)
@@ -60,7 +57,7 @@ public sealed class JsonBody : IDisposable
             || (type.Type.Equals("application", StringComparison.OrdinalIgnoreCase) && type.Suffix.Equals("json", StringComparison.OrdinalIgnoreCase)))
         && (!type.Charset.HasValue || type.Charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The bytes; null: there are more than allowed, and the rest is left unread.</summary>
+    /// <summary>Returns null, and stops reading, if the body exceeds the size limit.</summary>
     internal static async Task<byte[]?> ReadBytesAsync(HttpRequest request)
     {
         var reader = request.BodyReader;
@@ -81,7 +78,7 @@ public sealed class JsonBody : IDisposable
 
     private static JsonBody Parse(ReadOnlyMemory<byte> bytes)
     {
-        // Editors on Windows put it there; JSON readers may skip it.
+        // Windows editors add a byte order mark, and JSON parsers are allowed to skip it.
         if (bytes.Span.StartsWith(ByteOrderMark)) bytes = bytes[ByteOrderMark.Length..];
         if (bytes.IsEmpty) return Invalid("The body is empty; send a JSON object.");
         if (!Utf8.IsValid(bytes.Span)) return Invalid("The body is not valid UTF-8.");

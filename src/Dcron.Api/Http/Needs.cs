@@ -2,10 +2,10 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Who may use a route or a page. Of several the last counts. Where callers are asked who they are, a route without any is refused.</summary>
+/// <summary>The permission that a route or page requires. If there are several, the last applies. With authentication enabled, a route without one is rejected.</summary>
 public interface IAdmission
 {
-    /// <summary>Null: anybody, unasked.</summary>
+    /// <summary>Null allows anonymous access.</summary>
     Right? Right { get; }
 }
 
@@ -25,6 +25,5 @@ public static class Admissions
 {
     public static T Needs<T>(this T endpoint, Right right) where T : IEndpointConventionBuilder => endpoint.WithMetadata(new NeedsAttribute(right));
 
-    /// <summary>Nobody is asked who they are.</summary>
     public static T Open<T>(this T endpoint) where T : IEndpointConventionBuilder => endpoint.WithMetadata(new OpenAttribute());
 }

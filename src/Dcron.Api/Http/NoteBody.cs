@@ -4,11 +4,11 @@ using Dcron.Core.Definitions;
 namespace Dcron.Api.Http;
 
 /// <summary>The optional body of a request that carries an <see cref="OperatorNote"/>.</summary>
-/// <param name="Members">For the fields that the request takes besides.</param>
+/// <param name="Members">Gives access to the request's other fields.</param>
 internal sealed record NoteBody(OperatorNote Note, TextMembers Members)
 {
-    /// <param name="fields">All that the request takes.</param>
-    /// <exception cref="RefusalException">With every problem of the body.</exception>
+    /// <param name="fields">All fields that the request accepts.</param>
+    /// <exception cref="RefusalException">The body is invalid. The exception lists every error.</exception>
     public static async Task<NoteBody> ReadAsync(HttpRequest request, params string[] fields)
     {
         var body = await TextMembers.ReadAsync(request, fields);
@@ -21,7 +21,7 @@ internal sealed record NoteBody(OperatorNote Note, TextMembers Members)
 
     private static DateTimeOffset? ReadUntil(string text, List<Problem> problems)
     {
-        // The journal keeps milliseconds.
+        // The journal has millisecond precision.
         if (Instants.TryParseNear(text, out var until)) return until.AddTicks(-(until.Ticks % TimeSpan.TicksPerMillisecond));
         problems.Add(new Problem("until", $"must be an RFC 3339 time, not '{Excerpt.Of(text)}'", "2026-11-24T18:00:00Z"));
         return null;
