@@ -34,12 +34,13 @@ internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
         $"The request was made by a page of '{Excerpt.Of(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1.")
             .ExecuteAsync(http);
 
-    private bool Admits(string origin, HostString host) =>
-        settings.Origins.Contains("*")
-        || settings.Origins.Contains(origin, StringComparer.OrdinalIgnoreCase)
-        || BrowserGuard.SameHost(origin, host)
-        || hosts.IsPublic(origin)
-        || (IsLoopback(host.Host) && Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Scheme is "http" or "https" && IsLoopback(page.Host));
+    private bool Admits(string origin, HostString host)
+    {
+        if (settings.Origins.Contains("*") || settings.Origins.Contains(origin, StringComparer.OrdinalIgnoreCase)) return true;
+        if (BrowserGuard.SameHost(origin, host) || hosts.IsPublic(origin)) return true;
+        if (!IsLoopback(host.Host)) return false;
+        return Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Scheme is "http" or "https" && IsLoopback(page.Host);
+    }
 
     private static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));

@@ -51,11 +51,13 @@ public sealed class JsonBody : IDisposable
             $"The request has {declared}; send UTF-8 JSON with 'Content-Type: application/json'{(or is null ? "" : $", or JSON lines as {or}")}.");
     }
 
-    private static bool IsJson(string? contentType) =>
-        MediaTypeHeaderValue.TryParse(contentType, out var type)
-        && (type.MediaType.Equals("application/json", StringComparison.OrdinalIgnoreCase)
-            || (type.Type.Equals("application", StringComparison.OrdinalIgnoreCase) && type.Suffix.Equals("json", StringComparison.OrdinalIgnoreCase)))
-        && (!type.Charset.HasValue || type.Charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase));
+    private static bool IsJson(string? contentType)
+    {
+        const StringComparison ignoreCase = StringComparison.OrdinalIgnoreCase;
+        if (!MediaTypeHeaderValue.TryParse(contentType, out var type)) return false;
+        var isJson = type.MediaType.Equals("application/json", ignoreCase) || (type.Type.Equals("application", ignoreCase) && type.Suffix.Equals("json", ignoreCase));
+        return isJson && (!type.Charset.HasValue || type.Charset.Equals("utf-8", ignoreCase));
+    }
 
     /// <summary>Returns null, and stops reading, if the body exceeds the size limit.</summary>
     internal static async Task<byte[]?> ReadBytesAsync(HttpRequest request)
