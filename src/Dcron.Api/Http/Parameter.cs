@@ -3,10 +3,10 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Api.Http;
 
-/// <summary>One parameter of a request, as the API's document tells of it.</summary>
+/// <summary>A request parameter in the OpenAPI document.</summary>
 /// <param name="In"><c>query</c>, <c>path</c> or <c>header</c>.</param>
 /// <param name="Schema">Its JSON schema, as text.</param>
-/// <param name="Example">A value that is accepted; null: none is at all times.</param>
+/// <param name="Example">A valid value, or null if no value is always valid.</param>
 public sealed record Parameter(string Name, string In, string Text, string Schema, string? Example)
 {
     public const int DefaultLimit = 100;
@@ -15,7 +15,7 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
     public static readonly Parameter Limit = Number("limit", "Maximum number of items to return.", DefaultLimit, 1, MaxLimit);
     public static readonly Parameter Cursor = OfText("cursor", "The `next` value from the previous page of the same list.", example: null);
 
-    // By the part of the path that comes before.
+    // Keyed by the preceding path segment.
     private static readonly Dictionary<string, Parameter> InPaths = new()
     {
         ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
@@ -35,11 +35,11 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
 
     public static Parameter Word(string name, string text, IReadOnlyList<string> words) => new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
 
-    /// <summary>May be given more than once.</summary>
+    /// <summary>A choice that may be repeated.</summary>
     public static Parameter Words(string name, string text, IReadOnlyList<string> words) =>
         new(name, "query", text, $$"""{"type": "array", "items": {"enum": {{JsonSerializer.Serialize(words)}} } }""", $"[\"{words[0]}\"]");
 
-    /// <param name="otherwise">Null: left out, it says nothing.</param>
+    /// <param name="otherwise">Null if the parameter has no default.</param>
     public static Parameter Number(string name, string text, int? otherwise, int least, int? most)
     {
         var schema = $"\"type\": \"integer\", \"minimum\": {least}" + (most is null ? "" : $", \"maximum\": {most}") + (otherwise is null ? "" : $", \"default\": {otherwise}");
@@ -52,8 +52,8 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
 
     public static Parameter Header(string name, string text, string? example) => new(name, "header", text, """{"type": "string"}""", example);
 
-    /// <summary>The parameters in a path.</summary>
-    /// <exception cref="InvalidOperationException">One of them is not described.</exception>
+    /// <summary>Returns the parameters in a route template.</summary>
+    /// <exception cref="InvalidOperationException">One of them has no description.</exception>
     public static IEnumerable<Parameter> Of(string path)
     {
         var before = "";

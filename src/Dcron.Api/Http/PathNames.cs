@@ -2,12 +2,12 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Reads the names in a request's path. Each method returns the refusal to answer with, or null when the name is good.</summary>
+/// <summary>Parses names in a request path. Each method returns the error to send, or null if the name is valid.</summary>
 internal static class PathNames
 {
     public static ApiProblem? Refuse(string name, out JobId job) => JobId.TryOf(name, out job) ? null : ApiProblem.InvalidName(name);
 
-    /// <summary>For requests that take no parameters: these are refused as well.</summary>
+    /// <summary>Also rejects any query parameter.</summary>
     public static ApiProblem? Refuse(HttpContext http, string name, out JobId job) => Refuse(name, out job) ?? QueryReader.RefuseAny(http.Request);
 
     public static ApiProblem? Refuse(string text, out ExecutionId id) => ExecutionId.TryParse(text, out id)

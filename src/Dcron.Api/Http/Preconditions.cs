@@ -6,10 +6,8 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// What a request expects of a job before it is carried out, judged as RFC 9110 says: <c>If-Match</c> and, where that holds, <c>If-None-Match</c>.
-/// </summary>
-/// <param name="Match">Null: it does not say; <see cref="EntityTagHeaderValue.Any"/> alone: there is such a job.</param>
+/// <summary>A request's preconditions on a job, evaluated as in RFC 9110: first <c>If-Match</c>, then <c>If-None-Match</c>.</summary>
+/// <param name="Match">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that the job exists.</param>
 internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<EntityTagHeaderValue>? NoneMatch)
 {
     public static readonly Parameter IfMatch = Parameter.Header(
@@ -30,17 +28,17 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
         return null;
     }
 
-    /// <param name="present">The job's <c>ETag</c>; null: there is no such job.</param>
+    /// <param name="present">The job's current <c>ETag</c>, or null if the job does not exist.</param>
     public bool Hold(EntityTagHeaderValue? present) =>
         (Match is null || (present is not null && Match.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, useStrongComparison: true))))
         && (NoneMatch is null || present is null || !NoneMatch.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, useStrongComparison: false)));
 
-    /// <summary>Sends a change of the job. The scheduler makes it only if the job is still what the conditions were judged by.</summary>
-    /// <param name="command">Makes it of what the job is expected to be; null: whatever it is.</param>
+    /// <summary>Sends a job change. The scheduler applies it only if the job still has the version that met the preconditions.</summary>
+    /// <param name="command">Creates the command for the expected job version. Null means any version.</param>
     public async Task<JobReply> SendAsync(IDcronClient client, JobId job, Func<JobVersion?, JobCommand> command, CancellationToken cancel)
     {
         if (Match is null && NoneMatch is null) return await client.SendAsync(command(null), cancel);
-        // These the scheduler can judge by itself, also where an answer was lost and the request is repeated.
+        // The scheduler can evaluate these two cases itself, even when a request is retried after a lost response.
         if (NoneMatch is null && Match is [var one] && JobETag.TryRead(one, out var version)) return await client.SendAsync(command(version), cancel);
         if (Match is null && NoneMatch is [var any] && any.Equals(EntityTagHeaderValue.Any)) return await client.SendAsync(command(JobVersion.Absent), cancel);
         for (var looks = 1; ; looks++)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Api.Http;
 
-/// <summary>Reads the parameters of one request and gathers everything that is wrong with them; what it returns counts only when nothing is.</summary>
+/// <summary>Reads a request's query parameters and collects all errors. The values are valid only if <see cref="Refusal"/> is null.</summary>
 internal sealed class QueryReader
 {
     private readonly HttpContext http;
@@ -13,7 +13,7 @@ internal sealed class QueryReader
     {
     }
 
-    /// <param name="repeatable">Known as well, and may be given more than once.</param>
+    /// <param name="repeatable">Additional known parameters, which may be repeated.</param>
     public QueryReader(HttpRequest request, IReadOnlyCollection<string> repeatable, params string[] known)
     {
         (http, query) = (request.HttpContext, request.Query);
@@ -27,7 +27,6 @@ internal sealed class QueryReader
 
     public ApiProblem? Refusal => problems.Count == 0 ? null : ApiProblem.InvalidQuery(problems);
 
-    /// <summary>For requests that take no parameters.</summary>
     public static ApiProblem? RefuseAny(HttpRequest request) => request.QueryString.HasValue ? new QueryReader(request).Refusal : null;
 
     public string? Text(string name) => query.TryGetValue(name, out var values) ? values[0] ?? "" : null;
@@ -47,7 +46,7 @@ internal sealed class QueryReader
         return otherwise;
     }
 
-    /// <summary>Left out it is false.</summary>
+    /// <summary>Defaults to false.</summary>
     public bool Flag(string name)
     {
         if (Text(name) is not { } text || text == "false") return false;
@@ -55,7 +54,7 @@ internal sealed class QueryReader
         return true;
     }
 
-    /// <summary>Left out it is nothing.</summary>
+    /// <summary>Defaults to zero.</summary>
     public TimeSpan DurationUpTo(string name, TimeSpan longest)
     {
         if (Text(name) is not { } text) return TimeSpan.Zero;
@@ -64,7 +63,7 @@ internal sealed class QueryReader
         return TimeSpan.Zero;
     }
 
-    /// <summary>One of <paramref name="words"/>, whatever its case; null: left out.</summary>
+    /// <summary>Returns one of <paramref name="words"/>, ignoring case, or null if the parameter is absent.</summary>
     public string? Word(string name, IReadOnlyList<string> words)
     {
         if (Text(name) is not { } text) return null;
@@ -76,7 +75,7 @@ internal sealed class QueryReader
     public DateTimeOffset? Time(string name)
     {
         if (Text(name) is not { } text) return null;
-        // A '+' that nobody wrote as %2B arrives as a blank.
+        // An unescaped '+' is decoded as a space.
         if (text is [.., ' ', _, _, ':', _, _]) text = $"{text[..^6]}+{text[^5..]}";
         if (Instants.TryParseNear(text, out var time)) return time;
         Wrong(name, $"must be an RFC 3339 time between 1970 and 9000, not '{Excerpt.Of(text)}'", "2026-11-24T07:00:00Z");
@@ -99,7 +98,7 @@ internal sealed class QueryReader
         return null;
     }
 
-    /// <summary>As <see cref="Word"/>, of a parameter that may be given more than once.</summary>
+    /// <summary>Like <see cref="Word"/>, for a repeatable parameter.</summary>
     public List<string> Words(string name, IReadOnlyList<string> words)
     {
         var found = new List<string>();
@@ -112,7 +111,7 @@ internal sealed class QueryReader
         return found;
     }
 
-    /// <summary>The place that a cursor of <paramref name="list"/> stands for; null: the beginning.</summary>
+    /// <summary>Decodes the cursor of <paramref name="list"/>. Null means the first page.</summary>
     public string? Place(string list)
     {
         if (Text("cursor") is not { } text) return null;

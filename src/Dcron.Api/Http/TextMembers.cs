@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Http;
 
-/// <summary>A small body that may be left out: an object of texts, all of them optional. A request that takes none accepts <c>{}</c> still.</summary>
+/// <summary>An optional request body: a JSON object of optional strings. A request that has no fields still accepts <c>{}</c>.</summary>
 internal sealed class TextMembers
 {
     private const int MaxProblems = 20;
@@ -54,7 +54,7 @@ internal sealed class TextMembers
         }
         catch (InvalidOperationException)
         {
-            // Half of a surrogate pair comes to light only when the text is asked for.
+            // An unpaired surrogate is detected only when the string is decoded.
             return new Problem("", "contains invalid Unicode");
         }
     }

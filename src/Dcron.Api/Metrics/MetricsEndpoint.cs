@@ -9,10 +9,10 @@ using OpenTelemetry.Resources;
 
 namespace Dcron.Api.Metrics;
 
-/// <summary>What this node measures, at <c>/metrics</c> for Prometheus: its own meters, those of .NET and those of its web server.</summary>
+/// <summary>Serves Dcron, .NET runtime and web server metrics to Prometheus at <c>/metrics</c>.</summary>
 public static class MetricsEndpoint
 {
-    // By name, since the executor's meter is a thing of its own.
+    // Subscribed by name, because the executor has a separate meter.
     private static readonly string[] Meters =
         ["Dcron.*", "otel.sdk.*", "Akka.Persistence.Etcd", "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel"];
 
@@ -27,7 +27,7 @@ public static class MetricsEndpoint
     public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) => metrics.AddMeter(Meters)
         .AddView(instrument => instrument.Meter.Name == JobMeters.Name ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs } : null);
 
-    /// <summary>For a node that has the job projection.</summary>
+    /// <summary>Requires the job read model.</summary>
     public static IServiceCollection AddJobMetrics(this IServiceCollection services) => services.AddSingleton(provider =>
     {
         var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);

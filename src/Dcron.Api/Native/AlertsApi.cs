@@ -8,7 +8,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>What was told to whom, what is still in trouble, and whether a channel works.</summary>
+/// <summary>Endpoints for alerts, their deliveries, and channel tests.</summary>
 internal static class AlertsApi
 {
     private const string List = "alerts";

@@ -7,7 +7,7 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Sees to it that whatever goes wrong is answered by problem details, and that no fault shows its insides to the client.</summary>
+/// <summary>Reports every error as problem details, without exposing the internals of unexpected exceptions.</summary>
 internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
 {
     public async Task AnswerAsync(HttpContext http, RequestDelegate next)
@@ -25,7 +25,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         }
         catch (RefusalException) when (http.Response.HasStarted)
         {
-            // The caller's token has ended in the middle of the answer.
+            // The caller's token became invalid while the response was being sent.
             http.Abort();
         }
         catch (Exception e) when (http.Response.HasStarted)
@@ -39,7 +39,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         }
     }
 
-    /// <summary>What routing refused with a status code alone.</summary>
+    /// <summary>Returns a problem for an error that routing reported with only a status code.</summary>
     private static ApiProblem? Bare(HttpContext http)
     {
         var (request, response) = (http.Request, http.Response);

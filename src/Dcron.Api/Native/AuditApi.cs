@@ -12,7 +12,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Who did what: in pages, of one job, and whole.</summary>
+/// <summary>Endpoints that list and export the audit log.</summary>
 internal static class AuditApi
 {
     private const string List = "audit", CsvType = "text/csv";
@@ -73,7 +73,7 @@ internal static class AuditApi
         var format = query.Word("format", Formats) ?? Formats[0];
         if (Refusal(query, audit) is { } refusal) return refusal;
 
-        // Before the first byte, so that a store which is down is a problem and no empty file.
+        // Read the first page before responding, so that a store outage returns an error instead of an empty file.
         var (cancel, csv) = (http.RequestAborted, format == "csv");
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
         return Results.Stream(WriteAsync, csv ? CsvType + "; charset=utf-8" : JobsBulkApi.LinesType, "audit." + format);

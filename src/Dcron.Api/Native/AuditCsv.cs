@@ -2,7 +2,7 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Entries as lines of RFC 4180, for spreadsheets.</summary>
+/// <summary>Formats audit entries as CSV (RFC 4180) for spreadsheets.</summary>
 internal static class AuditCsv
 {
     public const string Head = "id,at,who,kind,token,address,door,node,action,thing,outcome,detail,count,revisionBefore,revisionAfter,before,after\r\n";
@@ -17,7 +17,7 @@ internal static class AuditCsv
         return string.Join(',', cells.Select(cell => Cell(cell ?? ""))) + "\r\n";
     }
 
-    // A spreadsheet would run what begins like a formula, and callers choose these texts.
+    // Prevents formula injection: callers control these values, and a spreadsheet would evaluate them.
     private static string Cell(string text) =>
         $"\"{(text.TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "")}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

@@ -10,7 +10,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Runs due times of the past that have no execution.</summary>
+/// <summary>Endpoints for backfills, which run past due times that have no execution.</summary>
 internal static class BackfillApi
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -3,8 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>What a request for a backfill asks.</summary>
-/// <param name="Problems">All that is wrong with it; then the rest does not count.</param>
+/// <summary>The body of a backfill request.</summary>
+/// <param name="Problems">Validation errors. If there are any, the other values are meaningless.</param>
 internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, int MaxParallel, bool DryRun, IReadOnlyList<Problem> Problems)
 {
     private const int MaxProblems = 20;
@@ -55,7 +55,7 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
     private static string Remedy(string name) =>
         NearestWord.Of(name, Known) is { } near ? $"did you mean '{near}'?" : $"valid fields: {string.Join(", ", Known)}";
 
-    // Half of a surrogate pair comes to light only when the text is asked for.
+    // An unpaired surrogate is detected only when the string is decoded.
     private static string TextOf(JsonElement value)
     {
         try

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Backups, for administrators.</summary>
+/// <summary>Endpoints that create and restore backups.</summary>
 internal static class BackupsApi
 {
     private const long MaxBytes = 1L << 30;

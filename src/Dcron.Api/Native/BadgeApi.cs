@@ -11,7 +11,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>How the jobs of a label are, as a picture for a wiki or a README. It names no job.</summary>
+/// <summary>Serves an SVG status badge for the jobs with a label, for a wiki or README. It reveals no job names.</summary>
 internal static class BadgeApi
 {
     private const string Svg = "image/svg+xml";
@@ -59,7 +59,7 @@ internal static class BadgeApi
         };
     }
 
-    // An image in somebody else's page cannot show a token.
+    // An image embedded in another site cannot send a token.
     private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights, HealthReader reader)
     {
         var query = new QueryReader(http.Request, "label");
@@ -84,6 +84,6 @@ internal static class BadgeApi
             Svg);
     }
 
-    // Near enough to the letters of Verdana; textLength does the rest.
+    // Approximates Verdana's character widths. The textLength attribute corrects the difference.
     private static int Width(string text) => 14 + text.Sum(c => "fijlrt.,:- ".Contains(c) ? 4 : c is 'm' or 'w' or '=' or > '\u2e80' ? 10 : 7);
 }

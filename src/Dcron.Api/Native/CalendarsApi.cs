@@ -15,7 +15,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Calendars: define, look at, delete, import, and see what they exclude.</summary>
+/// <summary>Endpoints that manage, import and preview calendars.</summary>
 internal static class CalendarsApi
 {
     public static void Map(IEndpointRouteBuilder api)
@@ -130,7 +130,7 @@ internal static class CalendarsApi
     private static ApiProblem? Refuse(HttpContext http, string name, out CalendarId calendar) =>
         CalendarId.TryOf(name, out calendar) ? QueryReader.RefuseAny(http.Request) : ApiProblem.InvalidCalendarName(name);
 
-    /// <summary>The calendar as it is after a command.</summary>
+    /// <summary>Responds with the calendar's state after a command.</summary>
     private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, CalendarId calendar, CalendarReply reply, ImportedDates? imported)
     {
         if (reply is not CalendarReply.Accepted accepted) return Refusal(reply);

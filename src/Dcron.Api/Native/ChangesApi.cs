@@ -8,7 +8,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Changes that are foreseen, made and undone by programs.</summary>
+/// <summary>Endpoints that preview, apply and undo changes.</summary>
 internal static class ChangesApi
 {
     private static readonly Parameter DryRun = Parameter.Flag("dryRun", "Preview the effect on the next 24 hours without changing anything.");

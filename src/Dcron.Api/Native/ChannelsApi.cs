@@ -12,7 +12,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Notification channels: list all of them, and change the managed ones.</summary>
+/// <summary>Endpoints that list notification channels and edit the managed ones.</summary>
 internal static class ChannelsApi
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -9,7 +9,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The cluster: who schedules, since when, who did before, and who is a member.</summary>
+/// <summary>Endpoints for the cluster's status (active scheduler, terms, members) and for clock resets.</summary>
 internal static class ClusterApi
 {
     public static void Map(IEndpointRouteBuilder api)

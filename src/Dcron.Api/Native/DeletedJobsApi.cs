@@ -10,7 +10,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Deleted jobs, and their way back.</summary>
+/// <summary>Endpoints that list and restore deleted jobs.</summary>
 internal static class DeletedJobsApi
 {
     private const string List = "deleted jobs";

@@ -9,7 +9,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Nodes that leave the cluster or count as dead, and a scheduler that moves. What would do harm is refused, unless it is forced.</summary>
+/// <summary>Endpoints that remove or down nodes and hand over the scheduler. Unsafe requests are rejected unless forced.</summary>
 internal static class DeparturesApi
 {
     private static readonly Parameter Force = Parameter.Flag("force", "Override the safety check that would reject the request.");
@@ -87,7 +87,7 @@ internal static class DeparturesApi
         return JsonAnswer.Of(new HandedOverResponse(cluster.SchedulerNode, cluster.Term), StatusCodes.Status202Accepted);
     }
 
-    /// <param name="fields"><c>node</c>, which is then required, or none.</param>
+    /// <param name="fields">Either <c>node</c>, which is then required, or empty.</param>
     private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadAsync(HttpContext http, params string[] fields)
     {
         var query = new QueryReader(http.Request, "force");

@@ -17,7 +17,7 @@ internal static class DrainsApi
         if (query.Refusal is { } refusal) return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
-        // This node may be the one that is to stop: it does not wait for pending requests.
+        // The drained node may be this one. Stop waiting when it shuts down, so that this request does not delay it.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
         var until = clock.GetUtcNow() + wait;
         var (answer, tied) = await nodes.DrainAsync(name, note, http.RequestAborted);

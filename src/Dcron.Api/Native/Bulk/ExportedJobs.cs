@@ -8,9 +8,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native.Bulk;
 
-/// <summary>Jobs, one document a line.</summary>
-/// <param name="calendars">Come before them; null: only the jobs are wanted, and nothing but their documents.</param>
-/// <param name="notes">What whoever reads it should know of what is not in it.</param>
+/// <summary>Streams a job export, one document per line.</summary>
+/// <param name="calendars">Written before the jobs. Null exports only job documents, without pauses.</param>
+/// <param name="notes">Warnings about data that the export omits.</param>
 internal sealed class ExportedJobs(IReadOnlyCollection<JobView> jobs, ImmutableArray<CalendarDefinition>? calendars, IReadOnlyList<string> notes) : IResult
 {
     private const int AtOnce = 500;

@@ -7,15 +7,15 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Native.Bulk;
 
-/// <summary>Reads job documents one by one as they arrive: the items of a JSON array, or values one after the other.</summary>
+/// <summary>Reads job documents as they arrive, from a JSON array or a sequence of top-level values.</summary>
 internal static class JobDocuments
 {
-    /// <summary>Bytes between two documents at most; one document has at most <see cref="JsonBody.MaxBytes"/>, and some are read ahead.</summary>
+    /// <summary>Bytes read per document: <see cref="JsonBody.MaxBytes"/> plus room for read-ahead.</summary>
     private const int MaxAhead = 2 * JsonBody.MaxBytes;
 
     private static readonly JsonSerializerOptions Strict = new() { MaxDepth = JsonBody.MaxDepth + 1, DefaultBufferSize = 64 * 1024 };
 
-    /// <exception cref="RefusalException">The body is not what it is declared to be from here on, or a document is too large.</exception>
+    /// <exception cref="RefusalException">The body contains invalid JSON, or a document is too large.</exception>
     public static async IAsyncEnumerable<JsonElement> ReadAsync(Stream body, bool asLines, [EnumeratorCancellation] CancellationToken cancel)
     {
         var measured = new MeasuredStream(body, MaxAhead);
@@ -46,7 +46,7 @@ internal static class JobDocuments
         }
     }
 
-    /// <summary>Counts what is read since the last document, so that one without an end is not gathered for ever.</summary>
+    /// <summary>Limits the bytes read since the last document, so that an unterminated one is not buffered forever.</summary>
     private sealed class MeasuredStream(Stream from, int most) : Stream
     {
         private long since;

@@ -12,12 +12,12 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native.Bulk;
 
-/// <summary>Many jobs in one request: apply a whole file of them, and export all there are. Neither side holds all documents at once.</summary>
+/// <summary>Endpoints that apply and export jobs in bulk. Documents are streamed in both directions.</summary>
 internal static class JobsBulkApi
 {
     public const string LinesType = "application/x-ndjson";
 
-    /// <summary>Bytes of a body; a hundred thousand jobs are some 30 MB.</summary>
+    /// <summary>The body size limit. 100,000 jobs take about 30 MB.</summary>
     private const long MaxBytes = 1L << 30;
 
     private static readonly string[] LinesTypes = [LinesType, "application/ndjson", "application/jsonl"];

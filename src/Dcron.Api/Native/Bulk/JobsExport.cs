@@ -5,10 +5,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native.Bulk;
 
-/// <summary>
-/// Makes an export. A plain one is read by every release, and by programs that expect nothing but job documents: so it says what it leaves out. A full one
-/// has the calendars in front, and says of each job whether it is paused.
-/// </summary>
+/// <summary>Builds a job export. A plain export has only job documents, so every release and other tools can read it; notes list what it omits. A full export starts with the calendars and includes each job's pause.</summary>
 internal static class JobsExport
 {
     public static async Task<ExportedJobs> MakeAsync(IReadOnlyCollection<JobView> all, bool full, IDcronClient client, CancellationToken cancel)
