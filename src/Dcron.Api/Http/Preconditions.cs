@@ -29,9 +29,14 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
     }
 
     /// <param name="present">The job's current <c>ETag</c>, or null if the job does not exist.</param>
-    public bool Hold(EntityTagHeaderValue? present) =>
-        (Match is null || (present is not null && Match.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, useStrongComparison: true))))
-        && (NoneMatch is null || present is null || !NoneMatch.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, useStrongComparison: false)));
+    public bool Hold(EntityTagHeaderValue? present)
+    {
+        if (present is null) return Match is null;
+        if (Match is not null && !Matches(Match, strong: true)) return false;
+        return NoneMatch is null || !Matches(NoneMatch, strong: false);
+
+        bool Matches(IList<EntityTagHeaderValue> tags, bool strong) => tags.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, strong));
+    }
 
     /// <summary>Sends a job change. The scheduler applies it only if the job still has the version that met the preconditions.</summary>
     /// <param name="command">Creates the command for the expected job version. Null means any version.</param>

@@ -85,5 +85,14 @@ internal static class BadgeApi
     }
 
     // Approximates Verdana's character widths. The textLength attribute corrects the difference.
-    private static int Width(string text) => 14 + text.Sum(c => "fijlrt.,:- ".Contains(c) ? 4 : c is 'm' or 'w' or '=' or > '\u2e80' ? 10 : 7);
+    private static int Width(string text)
+    {
+        const int padding = 14;
+        return padding + text.Sum(c => c switch
+        {
+            _ when "fijlrt.,:- ".Contains(c) => 4,
+            'm' or 'w' or '=' or > '\u2e80' => 10,
+            _ => 7,
+        });
+    }
 }

@@ -70,8 +70,13 @@ internal static class ChannelsApi
     private static ApiProblem? Refuse(HttpContext http, string name) =>
         ChannelRules.IsName(name) ? QueryReader.RefuseAny(http.Request) : ApiProblem.InvalidChannelName(name);
 
-    private static ChannelResponse ToResponse(ChannelInfo info) => new(
-        info.Name, info.Type, info.Managed is null ? "file" : "managed", info.Status.ToString().ToLowerInvariant(), info.Problem, info.Receives,
-        info.Managed is { } managed ? ChannelDocument.Write(managed.Settings) : null, info.Managed?.Credentials ?? [], info.Managed?.UpdatedAt,
-        info.Managed?.UpdatedBy ?? "", info.Latest?.ToResponse());
+    private static ChannelResponse ToResponse(ChannelInfo info)
+    {
+        var managed = info.Managed;
+        var source = managed is null ? "file" : "managed";
+        var status = info.Status.ToString().ToLowerInvariant();
+        return new(
+            info.Name, info.Type, source, status, info.Problem, info.Receives, managed is null ? null : ChannelDocument.Write(managed.Settings),
+            managed?.Credentials ?? [], managed?.UpdatedAt, managed?.UpdatedBy ?? "", info.Latest?.ToResponse());
+    }
 }
