@@ -6,11 +6,11 @@ using Dcron.Node.Setup;
 
 namespace Dcron.Node;
 
-/// <summary>What the command line asks for.</summary>
-/// <param name="Ended">A verb has run, or help, version or a complaint has been printed, and there is nothing more to do.</param>
+/// <summary>The parsed command line of dcrond.</summary>
+/// <param name="Ended">Set if the process should exit because a subcommand ran, or because help, the version or an error was printed.</param>
 internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? Ended)
 {
-    /// <param name="console">Where help, complaints and the verbs write.</param>
+    /// <param name="console">Output for help, errors and subcommands.</param>
     public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
     {
         var syntax = new NodeSyntax(environment, clock);
@@ -40,7 +40,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         return new NodeCommandLine([.. first, .. options.FilesOf(result)], settings, result.GetValue(syntax.PrintConfig), null);
     }
 
-    // A service must not come up empty and open because init was run in another folder.
+    // A service must not start empty and unauthenticated just because init was run in another directory.
     private static string? WhyNotWithout(string file, string[] settings, IDictionary environment)
     {
         try
@@ -56,7 +56,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         }
     }
 
-    // Not File.Exists: a file that this account may not see is to be complained about.
+    // Unlike File.Exists, this returns true for an inaccessible file, so that the error is reported.
     private static bool Exists(string file)
     {
         try

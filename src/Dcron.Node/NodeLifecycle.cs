@@ -38,7 +38,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     private StandaloneHost? standalone;
     private ProbePort? probes;
 
-    /// <summary>Of the latest host.</summary>
+    /// <summary>The services of the latest host.</summary>
     public IServiceProvider? Services { get; private set; }
 
     public async Task<NodeExitCode> RunAsync(NodeConfig config)
@@ -74,7 +74,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
     }
 
-    // First of all, because a directory that is created for one of its subdirectories is not private.
+    // Create it first, because it would not be private if it were created implicitly as a parent directory.
     private static void CreateDataDir(string path)
     {
         try
@@ -83,7 +83,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Whatever needs it reports that, and plain crontab lines run without it.
+            // Components that need the directory report the error. Per-node lines run without it.
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
     }
 
-    // Plain crontab lines must outlast every failure of the cluster, so such a node retries where another exits.
+    // Per-node lines must survive any cluster failure, so a node with crontabs retries instead of exiting.
     private async Task RetryAsync(NodeConfig config, NodeCrontabs crontabs, StandaloneHost reporting)
     {
         for (var failures = 1; ; failures++)
@@ -153,7 +153,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         return valid with { ShimProgram = fallback.ShimProgram };
     }
 
-    // It stays open between attempts, or a liveness probe would end the crontab lines.
+    // The probe port stays open between join attempts. Otherwise a failed liveness probe would kill the crontab lines.
     private async Task OpenProbesAsync(NodeConfig config)
     {
         if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0) probes ??= await ProbePort.OpenAsync(config);
@@ -165,7 +165,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         probes = null;
     }
 
-    // For a step that waits as long as it takes, and so never fails.
+    // Reports a step that has no timeout, and therefore never fails, once it takes unusually long.
     private async Task ReportIfSlowAsync(Task step, NodeConfig config, NodeExitCode code, string cause)
     {
         if (standalone is null) return;
@@ -216,7 +216,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
 
     private static string EndOf(NodeConfig config) => config.Crontabs.WatchesAny ? "This node has left its cluster" : "dcrond is exiting";
 
-    // A revoked node does not return to adopt them.
+    // A revoked node never returns to adopt its running commands.
     private void EndCommands(NodeConfig config)
     {
         try
@@ -229,7 +229,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
     }
 
-    // Why its actors were shut down.
+    // Runs one host until it stops, and returns why its actor system shut down.
     private async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
         if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
@@ -262,7 +262,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         if (shutdown.ShutdownReason is null && config.Has(NodeRoles.Scheduler) && config.Has(NodeRoles.Executor) && await IsStoreFailingAsync(host))
             await ExecutorShutdown.SkipIdleDrainAsync(system, crontabs, isRestart(), TimeProvider.System);
         if (isRestart()) _ = shutdown.Run(Restarting.Instance);
-        // Open requests of a downed node wait for a scheduler that it will not hear again, and the cluster waits for its next process.
+        // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the node's restart.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
         using var patience = new CancellationTokenSource(isDowned ? LastAnswers : Timeout.InfiniteTimeSpan, TimeProvider.System);
         await host.StopAsync(patience.Token);
@@ -289,7 +289,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
                 log.Error("{End:l}: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).", EndOf(config));
                 return NodeExitCode.Downed;
             default:
-                // Crontab lines stop after this.
+                // The stop is logged later, after the crontab lines have stopped.
                 return config.Crontabs.WatchesAny ? NodeExitCode.Ok : Stopped(log);
         }
     }

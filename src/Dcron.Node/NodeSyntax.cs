@@ -39,7 +39,7 @@ internal sealed class NodeSyntax
             new StoreCommands(Options, environment, clock).Create(), new ServiceCommands(Options, clock).Create(),
         };
         foreach (var flag in Webhooks.SelectMany(hook => hook.Options)) Root.Add(flag);
-        // Without an action of its own it would ask for a verb.
+        // Without its own action, the root command would require a subcommand.
         Root.SetAction(_ => { });
         new ManPage("dcrond", 8, "a node of Dcron, the distributed cron", _ => null).AddTo(Root);
     }

@@ -19,13 +19,13 @@ if (OperatingSystem.IsLinux() && args is [PamProgram.Verb]) return PamProgram.Ru
 if (!OperatingSystem.IsWindows()) return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
 // JSON is UTF-8, whatever the code page of the console.
 if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
-// The second is for a service that was made by hand.
+// The second condition covers a manually installed service.
 var isService = args is [NodeService.FolderOption, ..] || WindowsServiceHelpers.IsWindowsService();
 return isService ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(args, null);
 
 static async Task<int> RunAsync(string[] args, Supervision? service)
 {
-    // First of all, because SIGHUP would end a node that is still reading its configuration. A verb, such as init, keeps the default action.
+    // Register first, because SIGHUP would kill a node that is still reading its configuration. Subcommands such as init keep the default action.
     using var hangUps = args is [] or [['-', ..], ..] ? new ReloadSignals() : null;
     if (ProxyRules.NoProxyOf(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
     var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);

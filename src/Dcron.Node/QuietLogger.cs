@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace Dcron.Node;
 
-/// <summary>What Akka falls back on while its loggers are not running. Says nothing: faults of that time are exceptions, which the node reports itself.</summary>
+/// <summary>Akka's fallback logger while its loggers are not running. It is silent, because faults in that period surface as exceptions that the node reports.</summary>
 internal sealed class QuietLogger : MinimalLogger
 {
     protected override void Log(object message)

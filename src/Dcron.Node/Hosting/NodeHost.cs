@@ -46,13 +46,13 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Puts the host of a node together: log, actor system, and for role api the web server.</summary>
+/// <summary>Builds a node's host: logging, the actor system and, on API nodes, the web server.</summary>
 internal static partial class NodeHost
 {
-    // What the phases of the shutdown may take besides the drain; they end by themselves long before.
+    // Time for the shutdown phases other than the drain. They normally finish much sooner.
     public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
 
-    // Akka itself would join by the seeds, or begin a cluster where the first of them is this node.
+    // Disables Akka's automatic join, which would use the seeds or bootstrap a cluster if this node is the first seed.
     private static readonly Config JoinsByItself = "akka.cluster.seed-nodes = []";
 
     public static IHost Build(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages) =>
@@ -67,7 +67,7 @@ internal static partial class NodeHost
 
     private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages)
     {
-        // The files of the UI lie beside the program, wherever it was started.
+        // The UI's files are in the program's directory, regardless of the working directory.
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = typeof(NodeHost).Assembly.GetName().Name, ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseStaticWebAssets();
         AddNode(builder, config, log, crontabs, outages);
@@ -137,7 +137,7 @@ internal static partial class NodeHost
             builder.Services.AddSingleton(files);
     }
 
-    /// <summary>Only where the node was built with Petabridge.Cmd.</summary>
+    /// <summary>Implemented only in builds with Petabridge.Cmd.</summary>
     static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services);
 
     private static void Configure(AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services, ILogger log) => akka
@@ -153,7 +153,7 @@ internal static partial class NodeHost
         .AddStartup((system, registry) =>
         {
             var settings = services.GetRequiredService<DcronSettings>();
-            // Compaction and a look at the members are wanted also where the scheduler, and so the journal, is on another node.
+            // Run etcd compaction and member health checks on standby nodes too, which do not use the journal.
             if (config.Etcd is not null && config.Has(NodeRoles.Scheduler)) EtcdPersistence.Get(system);
             var cluster = Cluster.Get(system);
             DcronAccess.KeepOfflineTokens(config, services);

@@ -19,10 +19,10 @@ internal static partial class NodeHost
 {
     static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services)
     {
-        // Every job of this machine could use its port. Where callers are asked who they are, there is 'dcron pbm'.
+        // Any job on this machine could use the port, so it stays closed if authentication is required. 'dcron pbm' replaces it.
         var config = services.GetRequiredService<NodeConfig>();
         if (config.Access.Required) return;
-        // It would listen on all addresses, and asks nobody who they are.
+        // By default Petabridge.Cmd listens on all addresses, and it has no authentication.
         akka.AddHocon("petabridge.cmd.host = \"127.0.0.1\"", HoconAddMode.Append);
         akka.AddPetabridgeCmd(cmd =>
         {
@@ -32,10 +32,10 @@ internal static partial class NodeHost
     }
 }
 
-/// <summary>The palette <c>dcron</c> for the real <c>pbm</c>, whose host has <c>cluster</c>, <c>actor</c> and <c>log</c> of its own.</summary>
+/// <summary>The <c>dcron</c> palette for Petabridge's <c>pbm</c>, whose host has its own <c>cluster</c>, <c>actor</c> and <c>log</c> palettes.</summary>
 internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPaletteHandler(Definition)
 {
-    // The definitions need no client; only running one does.
+    // Command definitions need no client. Only running a command does.
     private static readonly OpsPalette Commands = DcronPalette.Of(client: null!, nodes: null!);
 
     internal static readonly CommandPalette Definition = new(Commands.Name, Commands.Commands.Select(Define).ToArray());
@@ -52,7 +52,7 @@ internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPa
     }
 }
 
-/// <summary>Runs what <c>pbm</c> sends. Started by Petabridge.Cmd for each of its clients.</summary>
+/// <summary>Runs the commands that <c>pbm</c> sends. Petabridge.Cmd starts one per client.</summary>
 internal sealed class DcronPaletteActor : CommandHandlerActor
 {
     private readonly IServiceScope scope;
@@ -69,7 +69,7 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
 
     protected override void PostStop() => scope.Dispose();
 
-    // Touches nothing of the actor: the client waits for a last, empty answer.
+    // Static, so that it cannot touch actor state. The client waits for a final empty response.
     private static async Task AnswerAsync(OpsCommand command, Command call, IActorRef client)
     {
         try

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Says, to the log and to systemd, that the node is ready: HTTP listens where it is to, and the node is Up in its cluster.</summary>
+/// <summary>Reports readiness to the log and systemd once HTTP is listening and the node is Up in its cluster.</summary>
 internal sealed class ReadyNotice(
     NodeConfig config,
     ActorSystem system,
@@ -42,7 +42,7 @@ internal sealed class ReadyNotice(
             log.LogInformation("dcron is ready: {Address} (node {Node})", Address(cluster), config.Name);
     }
 
-    // The probes fail until then, and the log must not contradict them.
+    // The probes fail until the crontab has a valid line, and the log must not contradict them.
     private async Task WaitForValidLineAsync(CancellationToken cancel)
     {
         if (services.GetService<NodeCrontabs>() is not { WhyNoLineRuns: not null } crontabs) return;
@@ -51,7 +51,7 @@ internal sealed class ReadyNotice(
         while (crontabs.WhyNoLineRuns is not null) await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
     }
 
-    // A node that joins again is the same service to systemd, which would end one that says that it stops.
+    // The process keeps running when the node rejoins, and systemd would kill a service that reports STOPPING.
     private void NotifyStopping()
     {
         if (!config.Crontabs.WatchesAny && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining) systemd.Notify(ServiceState.Stopping);

@@ -8,10 +8,10 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Passes a reloaded configuration on to the parts of one host.</summary>
+/// <summary>Applies a reloaded configuration to the components of one host.</summary>
 internal static class ReloadHosting
 {
-    /// <summary>Comes before the actors, so that they start with any reload that arrived after the host was built.</summary>
+    /// <summary>Call this before adding actors, so that they start with any reload that arrived after the host was built.</summary>
     /// <param name="built">The configuration with which the host was built.</param>
     public static AkkaConfigurationBuilder WithReloads(this AkkaConfigurationBuilder akka, NodeConfig built, IServiceProvider services) =>
         akka.WithActors((system, _) =>
@@ -20,7 +20,7 @@ internal static class ReloadHosting
             services.GetRequiredService<Reloadable<NodeConfig>>().Subscribe(next =>
             {
                 Apply(applied, next, actors);
-                // After every successful reload, even if no key has changed: a file that one names may have.
+                // Set after every successful reload, even if no key changed, because a referenced file may have changed.
                 if (!ReferenceEquals(next.Alerts, applied.Alerts)) alerts?.Set(next.Alerts);
                 applied = next;
             });
@@ -29,7 +29,7 @@ internal static class ReloadHosting
     internal static void Apply(NodeConfig before, NodeConfig next, ReloadedSettings actors)
     {
         var changed = ConfigReload.ChangedKeys(before, next);
-        // The policy comes first, so that it is in force for the jobs that new tags attract.
+        // Apply the runner policy first, so that it already covers jobs that match the new tags.
         if (ConfigReload.RunnerSections.Any(HasChanged)) actors.Runners.Set(RunnerSettings.Read(next.Hocon));
         if (HasChanged(ConfigReload.Limits)) actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
         var (agreed, published) = (ConfigReload.AgreedOf(next), actors.Profile.Value);

@@ -20,13 +20,13 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     private Reloadable<NodeConfig>? ofHost;
     private string? problem;
 
-    /// <summary>For what lives as long as the process.</summary>
+    /// <summary>The current configuration, for components that live as long as the process.</summary>
     public Reloadable<NodeConfig> OfProcess { get; } = new(started);
 
     /// <summary>Completes after the next reload, whatever its result.</summary>
     public Task NextReload => Volatile.Read(ref nextReload).Task;
 
-    /// <summary>Builds a host with the reloaded settings. Later reloads go to it.</summary>
+    /// <summary>Builds a host with the reloaded settings. Later reloads apply to that host.</summary>
     public IHost Build(NodeConfig config, Func<NodeConfig, IHost> build)
     {
         lock (gate)
@@ -37,8 +37,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
     }
 
-    /// <summary>For a process that has started on a <see cref="FallbackConfig"/>: reads the configuration again, and puts it into effect.</summary>
-    /// <exception cref="StartException">It is still invalid.</exception>
+    /// <summary>Rereads and applies the configuration in a process that started on a <see cref="FallbackConfig"/>.</summary>
+    /// <exception cref="StartException">The configuration is still invalid.</exception>
     public NodeConfig Recover()
     {
         lock (gate)
@@ -64,7 +64,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
     }
 
-    /// <summary>Writes down what the next process needs if it cannot rely on its configuration or its host's name.</summary>
+    /// <summary>Persists the settings and node name, in case the next process finds an invalid configuration or a changed host name.</summary>
     public void Remember(NodeConfig config)
     {
         try
@@ -78,7 +78,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
     }
 
-    /// <summary>False if the next process would run less than this one, which is then logged and published.</summary>
+    /// <summary>Returns false, and logs and publishes the reason, if an invalid configuration would stop or degrade the next process.</summary>
     /// <param name="start">Reads the configuration as a starting node does.</param>
     public bool AllowsRestart(Func<NodeConfig> start)
     {
@@ -89,7 +89,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
         catch (Exception e)
         {
-            // Anything else is not certain to happen again.
+            // Other errors may be transient, so they do not block the restart.
             if (e is not ConfigException invalid) return true;
             log.Error("Restart refused, because the node would not start again. Invalid configuration: {Problems:l}", CausesOf(invalid));
             Publish($"A restart was refused. Fix these errors, then restart or reload: {CausesOf(invalid)}");
@@ -123,11 +123,11 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
 
     private static string CausesOf(ConfigException error) => string.Join("; ", error.Problems);
 
-    // 'systemctl reload' prints nothing, so doctor must name these too.
+    // 'systemctl reload' prints nothing, so 'dcron doctor' must also list the pending settings.
     private static string? RestartNotice(List<string> pending) =>
         pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
 
-    // The remedy comes first, since a long text is cut. Every viewer can read the node list.
+    // Put the remedy first, because long text is truncated. Any viewer can read this text in the node list.
     private void Publish(string failure)
     {
         try
@@ -140,7 +140,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
         catch (Exception e)
         {
-            // What failed in the reload is tried again with every new value.
+            // Setting a new value repeats the step that failed during the reload, so it can throw again.
             log.Warning("Cannot report the failed reload to the cluster: {Reason:l}", e.Message);
         }
     }
@@ -165,7 +165,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         levels.Set(level);
     }
 
-    // Keys only: a value may be a secret.
+    // Log only the keys, because a value may be a secret.
     private void Report(List<string> applied, List<string> pending)
     {
         if (applied.Count > 0) log.Information("Reloaded the configuration and applied {Settings:l}", string.Join(", ", applied));

@@ -14,10 +14,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Stands in for the cluster's host while that cannot start: it answers on the HTTP port, and notifies. The two never run at the same time.
-/// A node with neither the api nor the scheduler role does neither, as always; the cluster reports it as gone.
-/// </summary>
+/// <summary>Serves the HTTP port and sends alerts while the cluster host cannot start. The two hosts never run at the same time. A node without the API or scheduler role does neither, and the cluster reports it as missing.</summary>
 internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outages, ILogger log) : IAsyncDisposable
 {
     private StandaloneStatus? status;
@@ -38,12 +35,12 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         }
         catch (Exception e)
         {
-            // It must not end the crontab lines.
+            // A reporting failure must not stop the crontab lines.
             log.Error(e, "Cannot report that this node runs without its cluster: {Reason:l}", e.Message);
         }
     }
 
-    /// <summary>It starts again with the next report.</summary>
+    /// <summary>Stops the host. The next report starts it again.</summary>
     public async ValueTask DisposeAsync()
     {
         reloads?.Dispose();
@@ -70,7 +67,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         return host;
     }
 
-    // The port or its certificate may be the very cause that is being reported.
+    // Listening may fail, because the port or its certificate may be the cause of the reported failure.
     private static async Task<WebApplication?> TryListenAsync(NodeConfig config, StandaloneStatus status)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });

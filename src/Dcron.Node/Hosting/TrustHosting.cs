@@ -5,7 +5,7 @@ using Dcron.Node.Trust;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>What a node with a certificate has beyond an open one.</summary>
+/// <summary>Adds the services that only a node with a certificate needs.</summary>
 internal static class TrustHosting
 {
     public static IServiceCollection AddDcronTrust(this IServiceCollection services, NodeConfig config) => config.TrustFiles is not { } files
@@ -20,7 +20,7 @@ internal static class TrustHosting
     public static WebApplication UseJoinDesk(this WebApplication app, NodeConfig config)
     {
         if (config.TrustFiles is not TrustFolder { Signs: true } folder) return app;
-        // The actors that it asks are not there yet.
+        // Lazy, because the actors that the service uses have not started yet.
         var service = new Lazy<JoinService>(() => ActivatorUtilities.CreateInstance<JoinService>(app.Services, folder));
         app.Use((http, next) => service.Value.AnswerAsync(http, next));
         return app;

@@ -8,10 +8,7 @@ using LogLevel = Akka.Event.LogLevel;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// Writes what Akka and the actors log into the node's log; Akka starts one as its logger. Each line goes there as the finished sentence:
-/// Akka numbers the placeholders of its own, not always in order, and a second formatting would mix up their values.
-/// </summary>
+/// <summary>The Akka logger that forwards to the node's log. It passes each message already formatted, because Akka's numbered placeholders are not always in order and formatting again would swap their values.</summary>
 internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     private readonly ILogger log = Context.System.Settings.Setup.Get<Target>().Value.Log;
@@ -47,7 +44,7 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
         if (log.IsEnabled(level)) log.Write(level, line.Cause, "{Sentence:l}", line.Message.ToString());
     }
 
-    // Remoting names itself by a text instead of a class.
+    // Remoting identifies itself by a string instead of a class.
     private static string? SourceOf(LogEvent line) =>
         line.LogSource.StartsWith("remoting", StringComparison.Ordinal) ? "Akka.Remote" : line.LogClass.FullName;
 
@@ -59,16 +56,16 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
         _ => LogEventLevel.Error,
     };
 
-    // No fault of this node, and the cluster says what it made of it. The types are Akka's own.
+    // Not a fault of this node, and the cluster logs the consequences. The exception types are internal to Akka.
     private static bool IsBrokenConnection(Exception? cause) =>
         cause?.GetType().FullName is "Akka.Remote.EndpointDisassociatedException" or "Akka.Remote.EndpointAssociationException";
 
-    /// <summary>Where the lines of an actor system go.</summary>
+    /// <summary>The log destination of an actor system.</summary>
     internal sealed class Target(ILogger log) : Akka.Actor.Setup.Setup
     {
         public ILogger Log { get; } = log;
 
-        /// <summary>Null until Akka has started it.</summary>
+        /// <summary>Null until Akka has started the logger.</summary>
         public IActorRef? Logger { get; set; }
     }
 }

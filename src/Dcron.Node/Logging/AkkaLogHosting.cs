@@ -9,10 +9,7 @@ namespace Dcron.Node.Logging;
 
 internal static class AkkaLogHosting
 {
-    /// <summary>
-    /// Each of Akka's logging adapters keeps the level with which it was created, so a reload could not lower it. All therefore have the debug
-    /// level, and the logger subscribes to debug events only while they are wanted: a singleton proxy publishes one for every message.
-    /// </summary>
+    /// <summary>An Akka logging adapter keeps its initial level, so a reload could not lower it. All adapters therefore use the debug level. The logger subscribes to debug events only while they are enabled, because a singleton proxy publishes one per message.</summary>
     public static AkkaConfigurationBuilder WithNodeLog(this AkkaConfigurationBuilder akka, ILogger log, IServiceProvider services)
     {
         var target = new AkkaLog.Target(log);

@@ -14,10 +14,7 @@ internal sealed class JournalLines : ITextFormatter
 
     private readonly MessageTemplateTextFormatter text = new("{Message:lj}{NewLine}{Exception}");
 
-    /// <summary>
-    /// JOURNAL_STREAM holds the device and inode of the journal's socket. Child processes inherit it even when their output is redirected, so its
-    /// presence alone says nothing. All sockets share one device.
-    /// </summary>
+    /// <summary>JOURNAL_STREAM holds the device and inode of the journal's socket. Child processes inherit it even when their output is redirected, so the inode must be compared. All sockets share one device.</summary>
     public static bool IsConnected(int descriptor) =>
         OperatingSystem.IsLinux()
         && Environment.GetEnvironmentVariable("JOURNAL_STREAM")?.Split(':') is [_, var inode]

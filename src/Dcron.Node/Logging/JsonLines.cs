@@ -5,13 +5,10 @@ using Serilog.Formatting.Json;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// One JSON object a line: <c>@t</c> time in UTC, <c>@l</c> level, <c>@m</c> the sentence as a terminal would show it, <c>@x</c> exception,
-/// and the values in it. Serilog's own compact form quotes every text within the sentence.
-/// </summary>
+/// <summary>Writes one JSON object per line: <c>@t</c> (UTC time), <c>@l</c> (level), <c>@m</c> (rendered message), <c>@x</c> (exception) and the properties. Serilog's compact formatter is unsuitable because it quotes every string in the message.</summary>
 internal sealed class JsonLines : ITextFormatter
 {
-    // The whole line of an actor: it is the sentence already.
+    // An actor's preformatted message, which would duplicate @m.
     private static readonly HashSet<string> Noise = ["Sentence"];
 
     private readonly MessageTemplateTextFormatter sentence = new("{Message:lj}");

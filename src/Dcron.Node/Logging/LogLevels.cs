@@ -11,7 +11,7 @@ internal sealed class LogLevels
 
     public LoggingLevelSwitch Own { get; } = new();
 
-    /// <summary>The host and the web server add little to the node's own lines.</summary>
+    /// <summary>At least Warning, because the host and the web server add little to the node's own messages.</summary>
     public LoggingLevelSwitch Framework { get; } = new();
 
     /// <summary>Akka's routine messages appear only at the debug level.</summary>

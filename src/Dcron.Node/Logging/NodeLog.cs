@@ -10,14 +10,14 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>The log of a node, on standard output: text on a terminal or in the systemd journal, one JSON object a line otherwise.</summary>
+/// <summary>Creates the node's log on standard output: text for a terminal or the systemd journal, otherwise JSON lines.</summary>
 internal static class NodeLog
 {
     public const string Line = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
-    /// <param name="ring">Gets the same lines, for operators.</param>
-    /// <param name="ofService">Nobody keeps the output of a service of Windows, so it writes files.</param>
-    /// <param name="export">Gets the same lines, for a collector.</param>
+    /// <param name="ring">Receives a copy of each event, for operators.</param>
+    /// <param name="ofService">Whether the node is a Windows service, whose output is discarded, so that it logs to files.</param>
+    /// <param name="export">Receives a copy of each event, for a telemetry collector.</param>
     public static Logger Create(NodeConfig config, LogRing ring, bool ofService, ILogEventSink? export, LogLevels levels)
     {
         var log = WithoutOutput(config, ring, levels);
@@ -33,7 +33,7 @@ internal static class NodeLog
             .MinimumLevel.Override("Microsoft", levels.Framework)
             // ASP.NET's handler logs under the name of our subclass.
             .MinimumLevel.Override(typeof(OidcHandler).FullName!, levels.Framework)
-            // Its keys guard nothing but the pages that are open, and lie where nobody else may read.
+            // Hides its warnings: the keys protect only open pages and are stored in a private directory.
             .MinimumLevel.Override("Microsoft.AspNetCore.DataProtection", LogEventLevel.Error)
             .MinimumLevel.Override("Akka", levels.Akka)
             .MinimumLevel.Override("Akka.Remote", levels.Remoting)
@@ -50,7 +50,7 @@ internal static class NodeLog
         return log
             .WriteTo.File(format, Path.Combine(FolderOf(config), "dcrond-.log"),
                 rollingInterval: RollingInterval.Day, fileSizeLimitBytes: 50 << 20, rollOnFileSizeLimit: true, retainedFileCountLimit: 31)
-            // Why it ends, which the service passes on to whoever started it and to the event log.
+            // The service passes fatal errors on to the user who started it and to the event log.
             .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);
     }
 

@@ -15,7 +15,7 @@ internal sealed class StoreOutageLog
     private DateTime? loggedAt;
     private int suppressed;
 
-    /// <summary>The exception that shows the store to be unavailable; null: this is another fault, which needs its stack trace.</summary>
+    /// <summary>Returns the exception that indicates a store outage, or null for any other fault, which needs its stack trace.</summary>
     public static Exception? OutageIn(Exception? fault) => fault switch
     {
         null => null,
@@ -24,7 +24,7 @@ internal sealed class StoreOutageLog
         _ => OutageIn(fault.InnerException),
     };
 
-    /// <summary>The line to log for this error; null: a recent line covers it.</summary>
+    /// <summary>Returns the message to log, or null if one was logged recently.</summary>
     public string? Summarize(Exception outage, DateTime at)
     {
         if (loggedAt is { } last && (at - last).Duration() < Interval)

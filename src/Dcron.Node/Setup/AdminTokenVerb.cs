@@ -5,7 +5,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond admin-token</c>: whoever can write a scheduler node's data folder gets an administrator's token.</summary>
+/// <summary><c>dcrond admin-token</c>: issues an administrator token to a user who can write to a scheduler node's data directory.</summary>
 internal static class AdminTokenVerb
 {
     public static async Task RunAsync(SetupCall call, TextWriter notes)

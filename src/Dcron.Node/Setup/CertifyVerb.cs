@@ -7,14 +7,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond certify</c>: files for <c>dcron.trust</c>, where nodes are declared and nobody is there to invite them.</summary>
+/// <summary><c>dcrond certify</c>: creates the <c>dcron.trust</c> files for declarative deployments, where nodes cannot be invited.</summary>
 internal static class CertifyVerb
 {
     private const string AuthorityFile = "authority.pem", RootFile = "ca.pem";
     private const int LongestName = 64;
     private const UnixFileMode ReadByAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    // The most that all browsers take.
+    // The longest lifetime that all browsers accept.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(820);
 
     public static Command Create(TimeProvider clock)
@@ -67,7 +67,7 @@ internal static class CertifyVerb
 
         string Issue(string node, string file)
         {
-            // The key stays, so that a revocation holds for all certificates that the node ever had.
+            // Reuse the key, so that a revocation covers all of the node's certificates.
             using var key = File.Exists(file) ? TrustException.Reading(file, Pem.Key) : CertificateAuthority.NewKey();
             var identity = new NodeIdentity(OwnCertificates.ClusterId, node.Split('.')[0], []);
             using var certificate = authority.Issue(new PublicKey(key), identity, [node, .. more], now, Lifetime);
@@ -92,7 +92,7 @@ internal static class CertifyVerb
 
     private static string FileOf(string node) => node.Split('.')[0].TrimEnd('*', '-') + ".pem";
 
-    // A container gets the file without its folder, and has another account.
+    // A container mounts the file without its directory and runs as another user. So the file is world-readable if the directory is private.
     private static void WriteForContainers(string folder, string file, string text)
     {
         PrivateFile.Write(file, text);

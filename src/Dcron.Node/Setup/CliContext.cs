@@ -8,10 +8,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>Gives <c>dcron</c> of whoever ran <c>init</c> a context for the new cluster, so that their next command needs no options.</summary>
+/// <summary>Adds a <c>dcron</c> context for the new cluster, so that the user who ran <c>init</c> needs no options.</summary>
 internal static class CliContext
 {
-    /// <returns>What to tell them. It never fails: the cluster is made by then, and its token must be shown.</returns>
+    /// <returns>A message for the user. The method never throws, because the cluster already exists and its token must be shown.</returns>
     public static string Add(IDictionary environment, NodeConfig config, string cluster, string token)
     {
         var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;

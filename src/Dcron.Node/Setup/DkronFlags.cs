@@ -3,7 +3,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>Dkron's options for one of its webhooks, by their old and their new names. Each stands for a setting under <c>dcron.dkron</c>.</summary>
+/// <summary>Dkron's options for one webhook, under their old and new names. Each maps to a <c>dcron.dkron</c> setting.</summary>
 /// <param name="hook"><c>webhook</c> or <c>pre-webhook</c>.</param>
 internal sealed class DkronFlags(string hook, string when)
 {
@@ -17,7 +17,7 @@ internal sealed class DkronFlags(string hook, string when)
 
     public Option[] Options => [url, payload, headers];
 
-    /// <summary>As <c>--set</c> would have them.</summary>
+    /// <summary>Returns the options in <c>--set</c> syntax.</summary>
     public IEnumerable<string> SettingsOf(ParseResult parsed)
     {
         var keys = $"dcron.dkron.{hook}-";

@@ -15,10 +15,10 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond init</c>: makes this machine the first node of a cluster. It starts nothing, and jobs that the store has stay.</summary>
+/// <summary><c>dcrond init</c>: sets up this machine as the first node of a cluster. It starts nothing and keeps any jobs in the store.</summary>
 internal static class InitVerb
 {
-    /// <param name="store">As <c>--store</c> names it; null: as the settings say.</param>
+    /// <param name="store">The value of <c>--store</c>, or null to use the settings.</param>
     public static async Task RunAsync(SetupCall call, string? store, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
@@ -87,11 +87,11 @@ internal static class InitVerb
         if (!roles.Contains(NodeRoles.Scheduler))
             throw new StartException(NodeExitCode.Configuration,
                 "The first node must have the scheduler role. Run init on a scheduler node, then join this node to it.");
-        // Nobody could join otherwise.
+        // Other nodes join through the API.
         draft.Set(TrustSettings.RolesKey, roles.Union([NodeRoles.Api]));
     }
 
-    // Only the first of the seeds begins a cluster, and no other node can start before this one has let it in.
+    // Only the first seed bootstraps a cluster, and no other node can start until this one has admitted it.
     private static void ChooseSeeds(NodeDraft draft, NodeConfig config)
     {
         var isAlone = config.Seeds.IsEmpty || config.Journal is { IsSqlite: true };
@@ -103,7 +103,7 @@ internal static class InitVerb
     private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
     {
         var ownEtcd = draft.Has("akka.persistence.etcd.endpoints");
-        // Files say their store; the address of one alone would be passed over.
+        // Configuration files select their own store. Without files, infer it from the store address, which would otherwise be ignored.
         store ??= hasFiles ? null : ownEtcd ? "etcd" : draft.Has("dcron.postgresql.connection-string") ? "postgresql" : null;
         if (store == "etcd" && !ownEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
         else if (store is "etcd" or "postgresql")

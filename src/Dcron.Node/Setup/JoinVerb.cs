@@ -12,7 +12,7 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond join</c>: gets this machine its certificate and settings. All that can be checked is, before the invitation is spent.</summary>
+/// <summary><c>dcrond join</c>: obtains this machine's certificate and settings. All possible checks run before the invitation is consumed.</summary>
 internal static class JoinVerb
 {
     private const string KeyFile = "join.key";
@@ -30,7 +30,7 @@ internal static class JoinVerb
             return;
         }
 
-        // Whatever the dates: a wrong clock is told as such.
+        // Ignore the validity dates, so that a wrong clock is reported as clock skew.
         using var signer = new SignerClient(
             AddressIn(address), shown => Chains.Problem(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null), Patience);
         var keyFile = Path.Combine(draft.DataDir, KeyFile);
@@ -72,7 +72,7 @@ internal static class JoinVerb
         return config;
     }
 
-    // An answer that is lost can be had again with the same key. After a refusal nothing stays.
+    // Saves the key first, so that a lost response can be requested again. A refusal leaves no new files behind.
     private static async Task<JoinAnswer> KeepingAsync(ECDsa key, string file, Func<Task<JoinAnswer>> ask)
     {
         var folder = Path.GetDirectoryName(file)!;
