@@ -77,18 +77,24 @@ internal static class CertifyVerb
 
     private static void Check(string folder, string[] nodes, string[] more)
     {
+        if (folder is "") throw Invalid("FOLDER is empty; specify a directory, such as certificates");
+        if (Array.Find(nodes, node => !IsNode(node)) is { } name)
+            throw Invalid($"'{name}' is neither a host name, such as cron-1.example.org, nor of the form worker-*");
+        if (Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address)
+            throw Invalid($"'{address}' is not a valid host name or IP address for a single machine");
+
         var files = nodes.Select(FileOf).Concat([AuthorityFile, RootFile]).GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
-        var wrong = folder is "" ? "FOLDER is empty; specify a directory, such as certificates"
-            : Array.Find(nodes, node => !IsNode(node)) is { } odd ? $"'{odd}' is neither a host name, such as cron-1.example.org, nor of the form worker-*"
-            : Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address ? $"'{address}' is not a valid host name or IP address for a single machine"
-            : files.FirstOrDefault(same => same.Skip(1).Any()) is { } twice ? $"{twice.Key} would be written twice; choose another name"
-            : null;
-        if (wrong is not null) throw new StartException(NodeExitCode.Usage, $"{wrong}. Nothing was written.");
+        if (files.FirstOrDefault(same => same.Skip(1).Any()) is { } duplicate) throw Invalid($"{duplicate.Key} would be written twice; choose another name");
+
+        static StartException Invalid(string reason) => new(NodeExitCode.Usage, $"{reason}. Nothing was written.");
     }
 
-    private static bool IsNode(string node) =>
-        (node is [.. var stem, '-', '*'] && !stem.Contains('.') ? stem : node) is var host
-        && NodeAddress.IsHost(host) && Uri.CheckHostName(host) == UriHostNameType.Dns && node.Split('.')[0].Length <= LongestName;
+    private static bool IsNode(string node)
+    {
+        var host = node is [.. var stem, '-', '*'] && !stem.Contains('.') ? stem : node;
+        var isDnsName = NodeAddress.IsHost(host) && Uri.CheckHostName(host) == UriHostNameType.Dns;
+        return isDnsName && node.Split('.')[0].Length <= LongestName;
+    }
 
     private static string FileOf(string node) => node.Split('.')[0].TrimEnd('*', '-') + ".pem";
 

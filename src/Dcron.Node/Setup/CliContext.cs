@@ -36,9 +36,10 @@ internal static class CliContext
         }
     }
 
-    private static string? FolderOf(IDictionary environment) =>
-        OperatingSystem.IsWindows() ? environment["APPDATA"] as string
-        : environment["XDG_CONFIG_HOME"] is string { Length: > 0 } folder ? folder
-        : environment["HOME"] is string { Length: > 0 } home ? Path.Combine(home, ".config")
-        : null;
+    private static string? FolderOf(IDictionary environment)
+    {
+        if (OperatingSystem.IsWindows()) return environment["APPDATA"] as string;
+        if (environment["XDG_CONFIG_HOME"] is string { Length: > 0 } folder) return folder;
+        return environment["HOME"] is string { Length: > 0 } home ? Path.Combine(home, ".config") : null;
+    }
 }
