@@ -5,10 +5,10 @@ using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>What differs between the databases that can hold the history: opening, bulk upserts, and what their errors mean.</summary>
+/// <summary>Base class for the SQL history databases, which differ in connection handling, bulk upserts and error translation.</summary>
 internal abstract class HistoryDatabase : IAsyncDisposable
 {
-    /// <summary>All but <c>output</c> and the key: what an upsert replaces.</summary>
+    /// <summary>The non-key columns, which an upsert replaces.</summary>
     private static readonly string[] Replaced =
     [
         "evidence", "trigger", "revision", "outcome", "exit_code", "reason", "started", "finished", "output_cut", "output", "planned", "request", "to_start",
@@ -26,49 +26,49 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     protected const string OnSkipConflict =
         "ON CONFLICT (job, through, after, suffix) DO UPDATE SET reason = excluded.reason, schedule = excluded.schedule, timezone = excluded.timezone, at = excluded.at";
 
-    /// <summary>The database in words: <c>/var/lib/dcron/history.db</c>, <c>PostgreSQL at db:5432, database dcron</c>.</summary>
+    /// <summary>The database's location for messages, such as <c>/var/lib/dcron/history.db</c>.</summary>
     public abstract string Where { get; }
 
-    /// <summary>A text type that compares by code point, as <see cref="string.CompareOrdinal(string, string)"/> nearly does.</summary>
+    /// <summary>A text type that sorts by code point, which nearly matches <see cref="string.CompareOrdinal(string, string)"/>.</summary>
     public abstract string TextType { get; }
 
-    /// <summary>A long output lies within its row, so that a column behind it is read only by way of it.</summary>
+    /// <summary>True if output is stored inline, so that reading a later column also reads the whole output.</summary>
     public abstract bool ReadsThroughOutput { get; }
 
-    /// <summary>A table whose column <c>value</c> has the texts of the JSON array in that parameter.</summary>
+    /// <summary>A SQL table expression whose <c>value</c> column lists the strings of a JSON array parameter.</summary>
     public abstract string TextsOfJsonArray(string parameter);
 
-    /// <summary>A statement that replaces the output of the attempts that meet a condition with <c>@output</c>, and counts the old output as cut.</summary>
+    /// <summary>SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as truncated.</summary>
     public abstract string ReplaceOutput(string condition);
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
 
-    /// <summary>Two nodes that start at once upgrade the schema one after the other.</summary>
+    /// <summary>Serializes the schema upgrades of nodes that start at the same time.</summary>
     public abstract Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel);
 
-    /// <summary>In the order of the key, no key twice.</summary>
+    /// <summary>The rows must be sorted by key and have no duplicate keys.</summary>
     public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<AttemptRow> attempts, CancellationToken cancel);
 
-    /// <summary>In the order of the key, no key twice.</summary>
+    /// <summary>The rows must be sorted by key and have no duplicate keys.</summary>
     public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel);
 
     /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.LowSpace"/>
     public string LowSpace { get; protected set; } = "";
 
-    /// <summary>Looks after the disk space, where no server does.</summary>
+    /// <summary>Manages disk space for a database that has no server to do it.</summary>
     public virtual Task TidyAsync(CancellationToken cancel) => Task.CompletedTask;
 
     public abstract ValueTask DisposeAsync();
 
-    /// <summary>What a fault means, where, and what to do; null: it is not the database's.</summary>
+    /// <summary>Describes a database error with its location and remedy. Null for other exceptions.</summary>
     protected abstract string? Explain(Exception fault);
 
-    /// <summary>Whether it works, but does not take a value that it was given.</summary>
+    /// <summary>Whether the database is healthy but rejected a value.</summary>
     protected abstract bool IsRefusal(Exception fault);
 
     protected abstract DataConnection Linq(DbConnection connection);
 
-    /// <exception cref="StoreUnavailableException">Nothing was changed.</exception>
+    /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
     public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) => ExplainedAsync(async () =>
     {
         await using var connection = await OpenAsync(cancel);
@@ -79,16 +79,15 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     });
 
     /// <summary>A transaction that runs the same statements for many jobs.</summary>
-    /// <exception cref="StoreUnavailableException">Nothing was changed.</exception>
+    /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
     public Task<T> WriteManyAsync<T>(Func<ReusedCommands, Task<T>> write, CancellationToken cancel) => WriteAsync(async transaction =>
     {
         using var commands = new ReusedCommands(transaction);
         return await write(commands);
     }, cancel);
 
-    /// <summary>Writes rows of the history.</summary>
-    /// <exception cref="RecordRefusedException">The database works, but does not take one of them. Nothing was changed.</exception>
-    /// <exception cref="StoreUnavailableException">Nothing was changed.</exception>
+    /// <exception cref="RecordRefusedException">The database rejected one of the rows. Nothing was changed.</exception>
+    /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
     public async Task WriteRowsAsync(Func<DbTransaction, Task<bool>> write, CancellationToken cancel)
     {
         try
@@ -118,7 +117,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
             return await command.RowsAsync(read, cancel);
         });
 
-    /// <summary>Hands over each row as it arrives, for results that are too large to hold.</summary>
+    /// <summary>Streams rows to a callback, for results that are too large for memory.</summary>
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
     public Task ScanAsync(string sql, Action<DbDataReader> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
         ExplainedAsync(async () =>
@@ -126,7 +125,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
             await using var connection = await OpenAsync(cancel);
             await using var command = connection.Command(sql, parameters);
 
-            // On a thread of its own: SQLite never waits asynchronously, and the actors that start jobs share the thread pool.
+            // Use a dedicated thread: SQLite always blocks, and the actors that start jobs share the thread pool.
             return await Task.Factory.StartNew(
                 () => Scan(command, read, cancel), cancel, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
                 TaskScheduler.Default);

@@ -4,25 +4,22 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The tables of the history and their version. Each version is one list of statements, appended and never changed.</summary>
+/// <summary>The history's schema migrations. Append new versions, and never change existing ones.</summary>
 internal static class HistorySchema
 {
-    /// <summary>What the first release made, with which the list begins.</summary>
+    /// <summary>The schema version of the first release, and of the first migration.</summary>
     private const int First = 4;
 
-    /// <summary>The first release lives with these tables, so a store of its making says so only once the journal is beyond that release.</summary>
+    /// <summary>The first release can use these tables, so a store that it created gets this version only when the journal format is raised.</summary>
     private const int Compressed = 5;
 
-    /// <summary>The tables of version 5 once ends are packed, which a release that knows no later one would miss without a word.</summary>
+    /// <summary>Version 5 tables with packed results, which older releases would silently miss.</summary>
     private const int Packed = 6;
 
-    /// <summary>The same tables once the store may hold what release 0.2.0 cannot read.</summary>
+    /// <summary>The same tables, once the store may hold data that release 0.2.0 cannot read.</summary>
     private const int Format3 = 7;
 
-    // The primary key serves pages of one job, newest first, read backwards; the columns that a list needs stand before the output,
-    // so that a list never reads the pages on which output overflows. One index is for all that looks across jobs, with all that counting
-    // needs: each more would make every write slower. What did not succeed is little, and has one of its own. (text) is the database's text
-    // type that compares by code point.
+    // The primary key, read backwards, serves a job's pages newest first. List columns precede the output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts, because each extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a placeholder for the text type that sorts by code point.
     private static string[][] VersionsOf(HistoryDatabase database) =>
     [
         [
@@ -50,7 +47,7 @@ internal static class HistorySchema
     private const string ByDueTimeWithStarts =
         "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished, to_start)";
 
-    // A column that is added comes last, where a list would read it by way of every output. With the old table go its indexes.
+    // Rebuilds the table, because an added column would follow the output and make lists read it. Dropping the old table drops its indexes.
     private static readonly string[] WithStartsBeforeOutput =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_4",
@@ -69,7 +66,7 @@ internal static class HistorySchema
         "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
     ];
 
-    // What the release before can live with has a version of its own, which that does not read: its nodes start beside new ones.
+    // Backward-compatible changes have a separate version that the previous release ignores, so its nodes can still start.
     private static string[][] AdditionsOf(HistoryDatabase database) =>
     [
         [
@@ -120,8 +117,8 @@ internal static class HistorySchema
     private static Task MarkAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
         transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", version));
 
-    /// <summary>Brings the database to the present version, within the transaction given.</summary>
-    /// <exception cref="StoreUnavailableException">A newer release has made it.</exception>
+    /// <summary>Migrates the database to the current version within the given transaction.</summary>
+    /// <exception cref="StoreUnavailableException">A newer release wrote the schema.</exception>
     public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
     {
         await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
@@ -133,7 +130,7 @@ internal static class HistorySchema
                 + "Run the newer release, or use a different database.");
         }
 
-        // A store with additions has the tables of version 5, whatever it says.
+        // A store with compatible migrations has the version 5 tables, regardless of its recorded version.
         var (tables, additions) = (added > 0 ? Compressed : found, AdditionsOf(database));
         foreach (var statement in VersionsOf(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
             await transaction.ExecuteSlowAsync(statement.Replace("(text)", database.TextType), cancel);

@@ -7,16 +7,13 @@ using LinqToDB.Data;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Finds executions across jobs. The database looks for those that have an attempt as asked for, which is nearly all that can be said of an
-/// execution by single rows; how it ended follows from all of its attempts, and is looked at here.
-/// </summary>
+/// <summary>Searches executions across jobs. SQL selects candidates that have a matching attempt. The outcome depends on all attempts of an execution, so it is checked in memory.</summary>
 internal static class HistorySearch
 {
-    // Where executions succeed at the second try, each search for failures finds them all in vain.
+    // Bounds the queries per page, because executions that succeeded on a retry are false candidates in a search for failures.
     private const int MaxTurns = 20;
 
-    // Neither database knows the case of all letters, so outputs are looked into here: for one page, so many executions or characters.
+    // Output is searched in memory, because neither database folds the case of all Unicode letters. These limits apply per page.
     private const int MaxOutputs = 3_000;
     private const long MaxCharacters = 32_000_000;
     private const int OutputsPerQuery = 100;
@@ -97,7 +94,7 @@ internal static class HistorySearch
         var node = query.Node;
         if (query.Outcomes.IsEmpty) return node is null ? attempts : attempts.Where(a => a.Node == node);
 
-        // Says nothing new, but lets the database use the index of what did not succeed, which is little.
+        // Redundant, but lets the database use the small partial index of unsuccessful attempts.
         if (!query.Outcomes.Contains(Outcome.Succeeded)) attempts = attempts.Where(a => a.Outcome > (int)Outcome.Succeeded);
         var outcomes = query.Outcomes.Select(o => (int)o).ToArray();
         attempts = attempts.Where(a => outcomes.Contains(a.Outcome));
@@ -109,7 +106,7 @@ internal static class HistorySearch
         if (cursor is not { } behind) return attempts;
         var (due, job, suffix) = (behind.Due.ToUnixTimeSeconds(), behind.Job.Value, behind.Suffix);
 
-        // The first condition says nothing new, but lets the database begin in the index where the page begins.
+        // The first condition is redundant, but lets the database seek to the start of the page in the index.
         return attempts.Where(a => a.Due <= due
             && (a.Due < due || string.CompareOrdinal(a.Job, job) < 0 || (a.Job == job && string.CompareOrdinal(a.Suffix, suffix) < 0)));
     }

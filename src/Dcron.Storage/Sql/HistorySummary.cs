@@ -14,7 +14,7 @@ internal static class HistorySummary
     private const string Extent =
         "SELECT (SELECT min(due) FROM dcron_attempts WHERE due >= @from), (SELECT max(due) FROM dcron_attempts WHERE due < @end)";
 
-    // One row for each second, in the order of the index and from it alone: fetching a row costs several times as much as appending a name.
+    // An index-only scan that returns one row per second, because fetching a row costs several times more than appending a name.
     private const string Attempts =
         """
         SELECT due, string_agg(CASE WHEN outcome = 1 AND suffix = '' THEN job ELSE '!' || job END, ',')
@@ -35,7 +35,7 @@ internal static class HistorySummary
     {
         var (after, through) = (summary.After, summary.Through);
 
-        // The builder is fastest with due times in order, so the later parts wait in memory.
+        // The builder is fastest with due times in order, so later ranges are buffered in memory.
         var later = await Task.WhenAll((await SplitAsync(database, after.ToUnixTimeSeconds() + 1, through.ToUnixTimeSeconds() + 1, cancel))
             .Select(async (part, number) =>
             {
@@ -71,7 +71,7 @@ internal static class HistorySummary
         return [.. parts.SelectMany(executions => executions)];
     }
 
-    /// <summary>The part of the range that has attempts, in one piece for each core.</summary>
+    /// <summary>Splits the part of the range that has attempts into subranges for parallel scans.</summary>
     public static async Task<IEnumerable<(long From, long End)>> SplitAsync(HistoryDatabase database, long from, long end, CancellationToken cancel)
     {
         var (first, last) = (await database.QueryAsync(

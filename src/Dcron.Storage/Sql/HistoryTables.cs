@@ -8,14 +8,11 @@ using LinqToDB.Mapping;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// A row of <c>dcron_attempts</c>. Due times in Unix seconds, other instants in Unix milliseconds. The text of the key says that it cannot be
-/// null: else a join compares nulls as well, and finds no index for that.
-/// </summary>
+/// <summary>A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix milliseconds. Key columns are marked non-nullable, or joins would also compare nulls and could not use an index.</summary>
 [Table("dcron_attempts")]
 internal sealed record AttemptRow
 {
-    /// <summary>What <see cref="Read"/> expects, followed by the output.</summary>
+    /// <summary>The columns that <see cref="Read"/> expects before the output column.</summary>
     public const string Columns =
         "job, due, suffix, node, number, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, cpu, peak_memory, request, "
         + "output_cut";
@@ -37,12 +34,12 @@ internal sealed record AttemptRow
     [Column("cpu")] public long? Cpu { get; init; }
     [Column("peak_memory")] public long? PeakMemory { get; init; }
 
-    /// <summary>What a run by hand was asked for with, as JSON.</summary>
+    /// <summary>The request of a manual run, as JSON.</summary>
     [Column("request")] public string? Request { get; init; }
     [Column("output_cut")] public required long OutputCut { get; init; }
     [Column("output")] public required string Output { get; init; }
 
-    /// <summary>Only written: the database compares it. See <see cref="History.Evidence"/>.</summary>
+    /// <summary>Write-only: the upsert uses it to keep the more reliable record. See <see cref="History.Evidence"/>.</summary>
     [NotColumn] public int Evidence { get; init; }
 
     public static AttemptRow Of(AttemptRecord record) => new()
@@ -114,14 +111,14 @@ internal sealed record AttemptRow
         Request = Request is { } request ? StoredRequest.Read(request) : null,
     };
 
-    /// <summary>Rows in key order, made into executions in that order.</summary>
+    /// <summary>Groups rows that are sorted by key into executions, preserving the order.</summary>
     public static IEnumerable<RecordedExecution> Group(IEnumerable<AttemptRow> rows) =>
         from row in rows
         group row by (row.Job, row.Due, row.Suffix) into rowsOfOne
         let id = new ExecutionId(JobId.Of(rowsOfOne.Key.Job), DateTimeOffset.FromUnixTimeSeconds(rowsOfOne.Key.Due), rowsOfOne.Key.Suffix)
         select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
 
-    /// <summary>Sorts the rows, and makes them into executions in key order.</summary>
+    /// <summary>Sorts the rows by key and groups them into executions.</summary>
     public static List<RecordedExecution> GroupUnsorted(List<AttemptRow> rows)
     {
         rows.Sort(CompareKeys);
@@ -139,7 +136,7 @@ internal sealed record AttemptRow
         return executions;
     }
 
-    /// <summary>The order of the key: neighbours in the index are written together, and two writers lock rows in the same order.</summary>
+    /// <summary>Primary key order, so that adjacent index entries are written together and concurrent writers lock rows in the same order.</summary>
     public static int CompareKeys(AttemptRow a, AttemptRow b)
     {
         var order = string.CompareOrdinal(a.Job, b.Job);
@@ -196,7 +193,7 @@ internal sealed record SkipRow
     }
 }
 
-/// <summary>A row of <c>dcron_trimmed</c>: records of the job's due times up to here have been deleted. Unix milliseconds.</summary>
+/// <summary>A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were deleted.</summary>
 [Table("dcron_trimmed")]
 internal sealed record TrimmedRow
 {

@@ -3,13 +3,13 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Deletes old history in small steps, oldest first, and remembers per job how far.</summary>
+/// <summary>Deletes old history in small batches, oldest first, and records each job's last deleted due time.</summary>
 internal static class HistoryTrimming
 {
     private const string OfJob = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
     private const string OfJobByAge = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
 
-    /// <summary>Deletes at most so many rows of each job, and returns the jobs that may have more to delete.</summary>
+    /// <summary>Deletes a limited number of rows per job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
         HistoryDatabase database, ReusedCommands sql, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most,
         CancellationToken cancel)
@@ -34,7 +34,7 @@ internal static class HistoryTrimming
         var (deleted, job) = (0, of.Job);
         var name = ("job", (object)job.Value);
 
-        // The newest execution that is one too many; it and all older ones go.
+        // Find the newest execution beyond the retention count. It and all older ones are deleted.
         var excess = await sql.QueryAsync(
             "SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
             r => (Due: r.GetInt64(0), Suffix: r.GetString(1)), cancel, name, ("keep", keep.Keep));
@@ -91,7 +91,7 @@ internal static class HistoryTrimming
             $"DELETE FROM {table} WHERE ({key}) IN (SELECT {key} FROM {table} WHERE {which} LIMIT @most) RETURNING job, {due}",
             r => (Job: r.GetString(0), Due: r.GetInt64(1)), cancel, [.. parameters, ("most", most)]);
 
-        // In the order of the key, so that two nodes that trim at once wait for each other and do not deadlock.
+        // Update in key order, so that nodes that trim concurrently do not deadlock.
         foreach (var job in deleted.GroupBy(d => d.Job).OrderBy(g => g.Key, StringComparer.Ordinal))
         {
             await sql.ExecuteAsync(
@@ -105,6 +105,6 @@ internal static class HistoryTrimming
         return deleted.Count;
     }
 
-    /// <param name="OldestDue">Of its attempts, in Unix seconds; null: it has none.</param>
+    /// <param name="OldestDue">The oldest attempt's due time in Unix seconds, or null if the job has no attempts.</param>
     private sealed record Contents(JobId Job, long? OldestDue, bool HasSkips);
 }

@@ -11,6 +11,6 @@ internal static class PostgreSqlAddress
         return $"PostgreSQL at {string.Join(',', hosts)}, database {settings.Database ?? settings.Username}";
     }
 
-    // An IPv6 address has colons of its own, and a port only after brackets.
+    // An IPv6 address contains colons, so it has a port only after a closing bracket.
     private static bool HasPort(string host) => host.Contains("]:", StringComparison.Ordinal) || host.Count(c => c == ':') == 1;
 }

@@ -10,10 +10,10 @@ using NpgsqlTypes;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The history in PostgreSQL, shared by all nodes. Rows travel as one array a column and are upserted by one statement.</summary>
+/// <summary>The history in PostgreSQL, shared by all nodes. A batch is sent as one array per column and upserted in one statement.</summary>
 internal sealed class PostgreSqlHistory : HistoryDatabase
 {
-    // Any number will do, so long as nothing else in the database takes the same advisory lock.
+    // An arbitrary advisory lock key, which must be unique within the database.
     private const long SchemaLock = 0x6463726f6e; // "dcron"
 
     private static readonly IDataProvider Provider = PostgreSQLTools.GetDataProvider(PostgreSQLVersion.v13);
@@ -37,7 +37,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     private readonly NpgsqlDataSource source;
     private readonly NpgsqlConnectionStringBuilder settings;
 
-    /// <exception cref="StoreUnavailableException">The text is no connection string. Its parts are not repeated: any of them may be the password.</exception>
+    /// <exception cref="StoreUnavailableException">The connection string is invalid. The message does not quote it, because any part may be the password.</exception>
     public PostgreSqlHistory(string connectionString)
     {
         try

@@ -5,10 +5,10 @@ using Npgsql;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The list of scheduler nodes in PostgreSQL: one row for the list, and one for each node's sign of life.</summary>
+/// <summary>The membership table in PostgreSQL: one row for the member list, and one per node for its heartbeat.</summary>
 internal sealed class PostgreSqlMemberStore : IMemberStore
 {
-    // Any number will do, so long as nothing else in the database takes the same advisory lock.
+    // An arbitrary advisory lock key, which must be unique within the database.
     private const long TablesLock = 0x6463726f6f;
 
     private const string CreateTables =
@@ -24,7 +24,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
         """;
 
-    // A sign of life that is lost with the server's power is no loss: the next one comes in a second.
+    // Heartbeats need not be durable, because the next one follows in a second.
     private const string WithoutFlush = "SELECT set_config('synchronous_commit', 'off', true)";
 
     private const string NothingButThese =
@@ -89,7 +89,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
 
     private static async Task<long> TakenAsync(NpgsqlDataReader rows, CancellationToken cancel)
     {
-        // Past what the setting answers.
+        // Skip the result of set_config.
         await rows.NextResultAsync(cancel);
         await rows.ReadAsync(cancel);
         var taken = rows.GetInt64(0);
@@ -105,7 +105,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         return texts;
     }
 
-    // Nodes that start together would else create them at the same moment, which one of them is refused.
+    // The lock prevents nodes that start together from creating the tables concurrently, which would fail for one of them.
     private Task CreateTablesAsync(CancellationToken cancel) => RunAsync($"SELECT pg_advisory_xact_lock({TablesLock}); {CreateTables}", cancel);
 
     private async Task<int> RunAsync(string sql, CancellationToken cancel, params object[] values)

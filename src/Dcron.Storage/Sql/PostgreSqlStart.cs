@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>What a node that is about to run adds to its settings for PostgreSQL.</summary>
+/// <summary>Adjusts a node's PostgreSQL settings at startup.</summary>
 public static class PostgreSqlStart
 {
     public const string ApplicationName = "dcrond";
@@ -14,17 +14,14 @@ public static class PostgreSqlStart
     private static readonly (string Section, string Table)[] Plugins =
         [("akka.persistence.journal.sql", "journal"), ("akka.persistence.snapshot-store.sql", "snapshot")];
 
-    /// <summary>Tells its sessions from those of people and backups, for <see cref="AbandonedTransactions"/>. A name that is set already stays.</summary>
+    /// <summary>Sets a default application name, so that <see cref="AbandonedTransactions"/> can distinguish Dcron's sessions from users' and backups'.</summary>
     public static StorageOptions WithNamedSessions(StorageOptions config)
     {
         foreach (var (section, _) in PluginsOf(config)) config = With(config, $"{section}.connection-string", Named(ConnectionOf(config, section)));
         return config with { Journal = Named(config.Journal), History = Named(config.History) };
     }
 
-    /// <summary>
-    /// Keeps the plugins from making tables that are there. They would lock them whole to find that out: behind a backup or any open transaction,
-    /// and with every write of the scheduler behind them.
-    /// </summary>
+    /// <summary>Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for backups and open transactions, and meanwhile blocks all of the scheduler's writes.</summary>
     public static async Task<StorageOptions> WithTablesLeftAloneAsync(StorageOptions config, CancellationToken cancel)
     {
         foreach (var (section, table) in PluginsOf(config))
@@ -62,7 +59,7 @@ public static class PostgreSqlStart
         }
         catch (Exception e) when (e is DbException or TimeoutException)
         {
-            // The store has gone away since it was checked. The plugin waits for it, and looks by itself.
+            // The store became unavailable after the startup check. The plugin waits for it and checks the tables itself.
             return false;
         }
     }

@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Runs the statements that one transaction repeats for many jobs. SQLite takes longer to compile such a statement than to run it.</summary>
+/// <summary>Caches commands that a transaction repeats for many jobs. SQLite takes longer to compile such a statement than to run it.</summary>
 internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
 {
     private readonly Dictionary<string, DbCommand> commands = [];
@@ -20,7 +20,7 @@ internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
         foreach (var command in commands.Values) command.Dispose();
     }
 
-    // It does not call Prepare: PostgreSQL's prepared statements belong to a session, which PgBouncer exchanges between transactions.
+    // Does not call Prepare: prepared statements belong to a PostgreSQL session, which PgBouncer swaps between transactions.
     private DbCommand Command(string sql, (string Name, object Value)[] parameters)
     {
         if (!commands.TryGetValue(sql, out var command)) return commands[sql] = transaction.Command(sql, parameters);

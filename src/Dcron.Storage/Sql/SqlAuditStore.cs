@@ -9,10 +9,10 @@ using Npgsql;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The audit as one table, in PostgreSQL or in an SQLite file of its own.</summary>
+/// <summary>The audit log as one table, in PostgreSQL or in a separate SQLite file.</summary>
 internal sealed class SqlAuditStore : IAuditStore
 {
-    // Any number will do, so long as nothing else in the database takes the same advisory lock.
+    // An arbitrary advisory lock key, which must be unique within the database.
     private const long TableLock = 0x6463726f61;
 
     private const string Insert = "INSERT INTO dcron_audit (id, thing, entry) VALUES (@id, @thing, @entry) ON CONFLICT (id) DO ";
@@ -67,7 +67,7 @@ internal sealed class SqlAuditStore : IAuditStore
         return found.ConvertAll(AuditJson.Read);
     }
 
-    // In steps: changes wait while SQLite deletes.
+    // Deletes in batches, because a SQLite delete blocks audited changes.
     public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
     {
         const string some = "DELETE FROM dcron_audit WHERE id IN (SELECT id FROM dcron_audit WHERE id < @id ORDER BY id LIMIT 2000) RETURNING 1";

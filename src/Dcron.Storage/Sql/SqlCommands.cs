@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Statements in the dialect both databases share, run in a transaction.</summary>
+/// <summary>Helpers that run parameterized SQL on both SQLite and PostgreSQL.</summary>
 internal static class SqlCommands
 {
     public static async Task ExecuteAsync(this DbTransaction transaction, string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
@@ -11,7 +11,7 @@ internal static class SqlCommands
         await command.ExecuteNonQueryAsync(cancel);
     }
 
-    /// <summary>However long it takes, as an index over a long history may.</summary>
+    /// <summary>Runs without a timeout, for statements such as indexing a large history.</summary>
     public static async Task ExecuteSlowAsync(this DbTransaction transaction, string sql, CancellationToken cancel)
     {
         await using var command = transaction.Command(sql, []);

@@ -6,7 +6,7 @@ using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 
-// What it takes to join rows with packs.
+// The operations that PackedHistory needs to merge rows with packs.
 public sealed partial class SqlExecutionStore
 {
     private const int JobsPerStatement = 100;

@@ -25,14 +25,14 @@ public sealed partial class SqlExecutionStore : IRowStore
         if (packs.Limit is { } limit) eviction = new SqlHistoryEviction(database, packs, limit, TimeProvider.System);
     }
 
-    /// <summary>In the file <c>history.db</c> of an existing folder.</summary>
-    /// <param name="maxBytes">The size limit that <see cref="TidyAsync"/> enforces; 0: none.</param>
+    /// <summary>Opens <c>history.db</c> in an existing directory.</summary>
+    /// <param name="maxBytes">The size limit that <see cref="TidyAsync"/> enforces, or 0 for no limit.</param>
     public static SqlExecutionStore OnSqlite(string dataDir, long maxBytes = 0) => new(new SqliteHistory(dataDir), maxBytes);
 
-    /// <exception cref="StoreUnavailableException">The text is no connection string.</exception>
+    /// <exception cref="StoreUnavailableException">The connection string is invalid.</exception>
     public static SqlExecutionStore OnPostgreSql(string connectionString, long maxBytes = 0) => new(new PostgreSqlHistory(connectionString), maxBytes);
 
-    /// <exception cref="StoreUnavailableException">It cannot be opened, or a newer release has made it; the message says what to do.</exception>
+    /// <exception cref="StoreUnavailableException">The database cannot be opened, or a newer release wrote its schema.</exception>
     public Task InitializeAsync(CancellationToken cancel) => database.WriteAsync(async transaction =>
     {
         await database.LockSchemaAsync(transaction, cancel);
@@ -59,7 +59,7 @@ public sealed partial class SqlExecutionStore : IRowStore
             return true;
         }, cancel);
 
-        // After the commit: a measurement that misses these rows must not reset their count.
+        // Count after the commit, so that a concurrent measurement that misses these rows cannot reset their count.
         eviction?.Wrote(attemptRows.Sum(SqlHistorySizes.Of) + skipRows.Sum(SqlHistorySizes.Of));
     }
 
@@ -149,7 +149,7 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     public ValueTask DisposeAsync() => database.DisposeAsync();
 
-    /// <summary>Takes over how far another store had trimmed.</summary>
+    /// <summary>Imports the trim markers of another store.</summary>
     internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => database.WriteAsync(async transaction =>
     {
         foreach (var row in rows)
@@ -165,11 +165,11 @@ public sealed partial class SqlExecutionStore : IRowStore
         if (cursor is not { } behind) return attempts;
         var (due, suffix) = (behind.Due.ToUnixTimeSeconds(), behind.Suffix);
 
-        // The first condition says nothing new, but lets the database begin in the index where the page begins.
+        // The first condition is redundant, but lets the database seek to the start of the page in the index.
         return attempts.Where(a => a.Due <= due && (a.Due < due || string.CompareOrdinal(a.Suffix, suffix) < 0));
     }
 
-    /// <summary>In the order of the key; the output stays in the database.</summary>
+    /// <summary>Selects all columns except the output, in key order.</summary>
     internal static IQueryable<AttemptRow> WithoutOutput(IQueryable<AttemptRow> attempts) =>
         attempts.OrderBy(a => a.Due).ThenBy(a => a.Suffix).ThenBy(a => a.Node).ThenBy(a => a.Number).Select(a => new AttemptRow
         {

@@ -3,20 +3,17 @@ using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Keeps the attempts and skips in SQLite or PostgreSQL within a size limit, by the plan of <see cref="HistoryShares"/>. It runs beside the writes, in
-/// short transactions. Every cut is a due time, so nodes that evict at the same time do not add up their cuts.
-/// </summary>
+/// <summary>Keeps the SQL history within a size limit, as planned by <see cref="HistoryShares"/>. It runs concurrently with writes, in short transactions. Each cutoff is a due time, so nodes that evict at the same time do not delete twice as much.</summary>
 internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore packs, HistoryLimit limit, TimeProvider clock)
 {
-    // The budget of one transaction, which SQLite's writes wait for: 8 MiB of output, 1,000 small rows or 64 jobs.
+    // The budget of one transaction, which blocks SQLite's writes: 8 MiB of output, 1,000 small rows or 64 jobs.
     private const long BytesPerStep = 8L << 20, LeastRowCost = 8L << 10, StatementCost = 128L << 10;
 
-    // Nothing is known after a start.
+    // Starts at the limit to force a measurement after startup.
     private long unmeasured = limit.Bytes;
     private long packedWhenMeasured;
 
-    /// <summary>Changes at most that many rows, and returns how many it changed.</summary>
+    /// <summary>Changes at most <c>most</c> rows, and returns the number changed.</summary>
     private delegate Task<int> Change(ReusedCommands sql, int most, CancellationToken cancel);
 
     public HistoryEviction? Last { get; private set; }
@@ -43,7 +40,7 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
             .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third)).Where(each => each.Cut.Bytes < each.Job.Bytes).ToList();
         string[] names = [.. losers.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name)];
 
-        // In the order of the key, as writes and trimming take their locks.
+        // Jobs are in key order, the same order in which writes and trimming take their locks.
         var changes = new Queue<(Change Apply, long RowCost)>(losers.SelectMany(each => ChangesOf(each.Job, each.Entries, each.Cut)));
         while (changes.Count > 0)
         {
@@ -78,7 +75,7 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
         long? Newest(Range range, Func<HistoryEntry, bool> matches) => entries[range].Where(matches).Max(entry => (long?)entry.Due);
     }
 
-    // Each call continues where the last one ended, instead of passing the same rows again.
+    // Each call resumes after the previous one, to avoid rescanning rows.
     private Change RemoveOutput(string job, long from, long through) => async (sql, most, cancel) =>
     {
         const string key = "job, due, suffix, node, number";

@@ -21,7 +21,7 @@ internal sealed class JobSize(string name)
 
     public long Bytes { get; private set; }
 
-    /// <param name="entry">Older than all of its kind that were added before.</param>
+    /// <param name="entry">Must be older than all previously added entries of its kind.</param>
     public void Add(HistoryEntry entry)
     {
         (entry.IsRun ? Attempts : Skips).Add(entry);
@@ -33,16 +33,13 @@ internal sealed class JobSize(string name)
     public HistoryEntry[] NewestFirst() => [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
 }
 
-/// <summary>
-/// What rows count against the size limit. The size of the files would not do: PostgreSQL does not shrink them, and they say nothing about jobs.
-/// Both databases know the length of an output without reading it.
-/// </summary>
+/// <summary>Estimates row sizes for the size limit. File sizes are unsuitable, because PostgreSQL does not shrink files and they cannot be attributed to jobs. Both databases can return an output's length without reading it.</summary>
 internal static class SqlHistorySizes
 {
-    // Numbers, row headers and index entries. The texts of the key are also in two indexes.
+    // The overhead covers numbers, row headers and index entries. Key strings are also stored in two indexes.
     private const int RowOverhead = 200, KeyCopies = 3;
 
-    // Short queries: a long one would hold back SQLite's checkpoints and PostgreSQL's vacuum.
+    // Keeps queries short, because a long one delays SQLite's checkpoints and PostgreSQL's vacuum.
     private const int RowsPerQuery = 10_000;
 
     // Sorts after every job name.
@@ -54,10 +51,10 @@ internal static class SqlHistorySizes
     public static long Of(SkipRow row) => RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
 
     /// <summary>Reads the sizes of all rows, without locking any.</summary>
-    /// <returns>In the order of the key.</returns>
+    /// <returns>The jobs in key order.</returns>
     public static async Task<List<JobSize>> MeasureAsync(HistoryDatabase database, HistoryLimit limit, CancellationToken cancel)
     {
-        // Removing an output gains only what it has more than its replacement.
+        // Removing an output saves only its length beyond the placeholder's.
         var removable = $"CASE WHEN octet_length(output) > {limit.OutputRemoved.Length} THEN octet_length(output) - {limit.OutputRemoved.Length} ELSE 0 END";
         var key = $"{RowOverhead} + {KeyCopies} * (octet_length(job) + octet_length(suffix))";
         var attempt = $"{key} + {KeyCopies} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
