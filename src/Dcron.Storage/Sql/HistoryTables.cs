@@ -89,27 +89,22 @@ internal sealed record AttemptRow
         Output = row.GetString(18),
     };
 
-    public AttemptRecord ToRecord(ExecutionId execution) => new(
-        new AttemptId(execution, Node, Number),
-        (Trigger)Trigger,
-        Revision,
-        new AttemptResult(
-            (Outcome)Outcome,
-            ExitCode,
-            Reason,
-            Started is { } started ? DateTimeOffset.FromUnixTimeMilliseconds(started) : null,
-            DateTimeOffset.FromUnixTimeMilliseconds(Finished))
+    public AttemptRecord ToRecord(ExecutionId execution)
+    {
+        var id = new AttemptId(execution, Node, Number);
+        var result = new AttemptResult((Outcome)Outcome, ExitCode, Reason, ToInstant(Started), DateTimeOffset.FromUnixTimeMilliseconds(Finished))
         {
             Usage = Cpu is { } cpu ? new ResourceUsage(TimeSpan.FromMilliseconds(cpu), PeakMemory) : null,
-        },
-        Output,
-        OutputCut,
-        HistoryPolicy.Default)
-    {
-        ToStartAt = ToStart is { } toStart ? DateTimeOffset.FromUnixTimeMilliseconds(toStart) : null,
-        PlannedAt = Planned is { } planned ? DateTimeOffset.FromUnixTimeMilliseconds(planned) : null,
-        Request = Request is { } request ? StoredRequest.Read(request) : null,
-    };
+        };
+        return new AttemptRecord(id, (Trigger)Trigger, Revision, result, Output, OutputCut, HistoryPolicy.Default)
+        {
+            ToStartAt = ToInstant(ToStart),
+            PlannedAt = ToInstant(Planned),
+            Request = Request is { } request ? StoredRequest.Read(request) : null,
+        };
+
+        static DateTimeOffset? ToInstant(long? milliseconds) => milliseconds is { } value ? DateTimeOffset.FromUnixTimeMilliseconds(value) : null;
+    }
 
     /// <summary>Groups rows that are sorted by key into executions, preserving the order.</summary>
     public static IEnumerable<RecordedExecution> Group(IEnumerable<AttemptRow> rows) =>

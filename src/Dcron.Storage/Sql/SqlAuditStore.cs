@@ -49,11 +49,11 @@ internal sealed class SqlAuditStore : IAuditStore
 
     public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel) => InTransactionAsync(async transaction =>
     {
-        // In one order, so that a write and its repetition by way of another node cannot wait for each other.
+        // Write in ID order, so that a write and its retry through another node cannot deadlock.
         foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
         {
-            var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id"
-                : Insert + (entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry");
+            var onConflict = entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
+            var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : Insert + onConflict;
             await transaction.ExecuteAsync(sql, cancel, ("id", entry.Id), ("thing", entry.Thing), ("entry", AuditJson.ToText(entry)));
         }
     }, cancel);
