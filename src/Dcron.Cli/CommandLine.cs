@@ -31,13 +31,13 @@ using Dcron.ManPages;
 
 namespace Dcron.Cli;
 
-/// <summary>The whole command line: what there is, and how every way to fail becomes one clear line and an exit code.</summary>
+/// <summary>Builds the command tree, and turns every failure into an error message and an exit code.</summary>
 internal static class CommandLine
 {
     private const string Description =
         "Command-line client for a Dcron cluster. Exit codes: 0 success, 1 request refused or operation failed, 2 usage error, 3 server unreachable.";
 
-    // Without response files '@daily' would be the name of one.
+    // Response files are disabled, or '@daily' would be read as one.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
 
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal)
@@ -124,7 +124,7 @@ internal static class CommandLine
         {
             if (option is not HelpOption { Action: HelpAction help }) continue;
             option.Action = new Help(help);
-            // The others would be offered whenever somebody presses the tab key.
+            // Keep only -h, so that the other aliases do not clutter tab completion.
             option.Aliases.Clear();
             option.Aliases.Add("-h");
         }

@@ -7,7 +7,7 @@ using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Changes;
 
-/// <summary>Changes that are shown before they are made, and can be undone.</summary>
+/// <summary><c>dcron bulk</c>: changes that are previewed first and can be undone.</summary>
 internal static class ChangeCommands
 {
     private delegate JsonNode Body(ParseResult parsed, Terminal terminal);

@@ -9,7 +9,7 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Cli.Changes;
 
-/// <summary>Shows what a change would do, asks, makes it, and tells what of it was not done.</summary>
+/// <summary>Previews a bulk change, asks for confirmation, applies it and reports the steps that failed.</summary>
 internal sealed class ChangeFlow
 {
     private const int MaxNamed = 5;
@@ -38,7 +38,7 @@ internal sealed class ChangeFlow
         if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.WrongCall($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
         var forecast = await session.Api.ForecastUndoAsync(id, cancel);
         if (!IsWanted(forecast, parsed, session)) return;
-        // The latest may be another by now.
+        // Use the previewed ID, because 'latest' may refer to another change by now.
         Tell(await session.Api.UndoChangeAsync(forecast.Value.Undoes ?? id, cancel), session);
     }
 
@@ -59,7 +59,7 @@ internal sealed class ChangeFlow
         return goesOn;
     }
 
-    // Lazy, so that only --output name fails on an older server. No output there would read as "nothing would change".
+    // Lazy, so that only --output name fails on an older server. Empty output would wrongly suggest that nothing changes.
     private static IEnumerable<string> NamesOf(ForecastResponse forecast)
     {
         if (forecast is { Steps: > 0, Names: null })

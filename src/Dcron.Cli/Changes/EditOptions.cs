@@ -7,7 +7,7 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Cli.Changes;
 
-/// <summary>What an edit of many jobs sets.</summary>
+/// <summary>The options of <c>dcron bulk edit</c>.</summary>
 internal sealed class EditOptions
 {
     private readonly Option<string[]> tags = new("--set-tag") { Description = "Require a node tag. Can be repeated.", HelpName = "NAME=VALUE" };

@@ -33,7 +33,7 @@ internal static class ChannelSet
             async (parsed, session, cancel) =>
             {
                 var (channel, terminal) = (parsed.GetRequiredValue(name), session.Terminal);
-                // It would be sent in the path, which proxies log.
+                // Validate locally: a misplaced credential would be sent in the URL path, which proxies log.
                 if (!ChannelRules.IsName(channel)) throw Failure.WrongCall($"The first argument must be the channel's name: {ChannelRules.NameRule}.");
                 List<(ChannelField Field, string Value)> given =
                 [

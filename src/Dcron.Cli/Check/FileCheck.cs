@@ -16,12 +16,12 @@ internal sealed record FileProblem(string File, int Line, bool IsError, string M
 {
     public string Severity => IsError ? "error" : "warning";
 
-    // The form that editors and CI systems link to the line.
+    // The format that editors and CI systems link to the source line.
     public override string ToString() => $"{File}:{Line}: {Severity}: {Message}";
 }
 
-/// <summary>Reads files with the code that a node uses for them, and collects their problems.</summary>
-/// <param name="kind">One of <see cref="Kinds"/>; null: each file's name and lines decide.</param>
+/// <summary>Parses files with the same code as a node, and collects their problems.</summary>
+/// <param name="kind">One of <see cref="Kinds"/>, or null to detect it from each file's name and content.</param>
 internal sealed class FileCheck(string? kind, Terminal terminal)
 {
     private const string Jobs = "jobs", User = "user", System = "system", Container = "container";
@@ -89,7 +89,7 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
             {
                 var problems = ProblemsOf(document.Json, $"{name}:{lines.LineOf(index, "name")}", out var job);
                 Found.AddRange(problems.Select(problem => new FileProblem(name, lines.LineOf(index, problem.Field), IsError: true, problem.ToString())));
-                // Each starts with its field.
+                // Each warning starts with its field name.
                 var warnings = job is null ? [] : JobWarnings.OfSchedule(job.Schedule).AddRange(SecretReferences.Warnings(job.Work));
                 Found.AddRange(warnings.Select(warning => new FileProblem(name, lines.LineOf(index, warning.Split(':')[0]), IsError: false, warning)));
             }
@@ -104,7 +104,7 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
     {
         job = null;
         if (document.ValueKind != JsonValueKind.Object) return [new Problem("", "not a job document; expected an object with 'name', 'schedule' and 'work'")];
-        // An export has its calendars too.
+        // An export can also contain calendars.
         if (document.TryGetProperty("calendar", out var calendar))
             return CalendarDocument.TryRead(calendar, null, out _, out var wrong) ? [] : wrong.Select(one => one with { Field = $"calendar.{one.Field}" });
         if (!JobDocument.TryReadExported(document, out job, out _, out var problems)) return problems;

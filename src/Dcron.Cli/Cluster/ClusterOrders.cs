@@ -8,7 +8,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Cluster;
 
-/// <summary>The commands that change who is in the cluster, or who schedules. What would do harm the server refuses, unless it is forced.</summary>
+/// <summary>The commands that change the membership or the active scheduler. The server rejects unsafe operations unless they are forced.</summary>
 internal static class ClusterOrders
 {
     private delegate Task<Response<T>> Send<T>(DcronApiClient api, string node, OperationReason why, bool force, CancellationToken cancel) where T : class;
@@ -57,8 +57,8 @@ internal static class ClusterOrders
         Send<NodesNamedResponse> send) =>
         Order(options, verb, description, example, named: true, question, send, (_, node) => ([node], $"{node} {done}"), NodeName.Argument(options));
 
-    /// <param name="done">The nodes concerned and a line for people, by the answer and the name.</param>
-    /// <param name="name">The node that it is about; its name replaces <c>{0}</c> in what is asked.</param>
+    /// <param name="done">Maps the response and the node name to the affected nodes and a human-readable message.</param>
+    /// <param name="name">The node argument, if any. Its value replaces <c>{0}</c> in the question.</param>
     private static Verb Order<T>(
         GlobalOptions options, string verb, string description, string example, bool named, string question, Send<T> send,
         Func<T, string, (IReadOnlyList<string> Nodes, string Line)> done, Argument<string>? name = null)
@@ -77,7 +77,7 @@ internal static class ClusterOrders
             }
             catch (Failure failure) when (failure.Message.Contains("?force=true", StringComparison.Ordinal))
             {
-                // The server names the parameter of its API.
+                // The server's message names the API parameter. Show the CLI option instead.
                 throw Failure.Refused(failure.Message.Replace("?force=true", "--force", StringComparison.Ordinal), failure.Details);
             }
         })

@@ -6,7 +6,7 @@ using Dcron.Core.Health;
 
 namespace Dcron.Cli.Cluster;
 
-/// <summary>The cluster at a glance, and what happens to it.</summary>
+/// <summary><c>dcron cluster status</c> and <c>dcron cluster tail</c>.</summary>
 internal static class ClusterStatus
 {
     public static Verb Build(GlobalOptions options)
@@ -66,7 +66,7 @@ internal static class ClusterStatus
         return slowest is { } latency ? $"write latency up to {DurationText.Format(latency)}" : "";
     }
 
-    // Each node with role scheduler says how it sees the members; a split shows here first.
+    // Each scheduler node reports its own view of the members, so a network partition shows here first.
     private static IEnumerable<string> Disagreements(ClusterResponse cluster)
     {
         foreach (var seen in cluster.Seen)

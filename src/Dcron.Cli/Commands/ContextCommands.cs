@@ -7,7 +7,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Names for the endpoints of clusters, so that nobody has to type them.</summary>
+/// <summary><c>dcron context</c>: manages named cluster endpoints.</summary>
 internal static class ContextCommands
 {
     public static Command Build(GlobalOptions options) =>
@@ -103,13 +103,13 @@ internal static class ContextCommands
         { name };
     }
 
-    /// <summary>The file that has this name.</summary>
+    /// <summary>Opens the context file, which must contain the named context.</summary>
     /// <exception cref="Failure">There is no such context.</exception>
     public static ContextFile FileWith(Terminal terminal, string name) => Known(terminal, name).File;
 
     private static string Shown(ContextFile file, string name) => string.Join(' ', file.EndpointsOf(name).Select(Shown));
 
-    // Without the password that may be in it.
+    // The URL may contain a password.
     private static string Shown(string endpoint) =>
         Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && url.UserInfo.Length > 0 ? endpoint.Replace(url.UserInfo + "@", "", StringComparison.Ordinal) : endpoint;
 

@@ -40,9 +40,9 @@ internal sealed class GlobalOptions(Terminal terminal)
         DefaultValueFactory = _ => "30s",
     };
 
-    /// <param name="endpoints">The addresses to talk to; null: those which the options or the surroundings name.</param>
-    /// <param name="itsToken">For those addresses; null: that of the surroundings.</param>
-    /// <exception cref="Failure">An option has a wrong value.</exception>
+    /// <param name="endpoints">The URLs to connect to. If null, they come from the options, environment or current context.</param>
+    /// <param name="itsToken">The token for those URLs. If null, it comes from the environment.</param>
+    /// <exception cref="Failure">An option has an invalid value.</exception>
     public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? itsToken = null)
     {
         if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
@@ -52,13 +52,13 @@ internal sealed class GlobalOptions(Terminal terminal)
             endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))],
             timeout, Failure.Of)
         {
-            // One command is one change, however many requests it takes.
+            // All requests of one command count as a single change.
             ChangeKey = Guid.NewGuid().ToString("n"),
         }));
     }
 
-    /// <param name="from">Where the text was given, for the message.</param>
-    /// <exception cref="Failure">It is no address of a node.</exception>
+    /// <param name="from">The origin of the text, for the error message.</param>
+    /// <exception cref="Failure">The text is not a valid node URL.</exception>
     public static Uri AddressOf(string text, string from)
     {
         if (Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.Host.Length > 0 && uri.Query.Length == 0)
@@ -68,8 +68,7 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     private string? Token => Terminal.Variable(TokenVariable)?.Trim();
 
-    // A context has a token of its own: that of the surroundings is for the address that they name. But whoever sets one of Dcron's means
-    // to act with it, and not with the administrator's that init has left in the context in use.
+    // A context has its own token, and DCRON_TOKEN belongs to an explicit address. However, a Dcron-issued token in DCRON_TOKEN overrides that of the current context, which may be the administrator token from 'dcrond init'.
     private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
     {
         var (context, token) = (parsed.GetValue(Context), Token);
@@ -81,7 +80,7 @@ internal sealed class GlobalOptions(Terminal terminal)
         return [At(new UriBuilder(DefaultEndpoint) { Scheme = ServerTrust.FingerprintIn(token) is null ? "http" : "https" }.Uri, token)];
     }
 
-    // Without a token of its own, the address gets that of the context in use, but only after proving to be an api node of that cluster.
+    // Without DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that cluster.
     private List<ApiEndpoint> AtAddress(Uri address) =>
         Token is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" } && ClusterTokenInUse() is { } token
             ? [new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }), At(address, token: null)]

@@ -4,7 +4,7 @@ using System.CommandLine.Invocation;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Help for a command: the library's, followed by examples. The top level has a summary that fits 80 by 40 characters.</summary>
+/// <summary>Prints the library's help for a command, followed by examples. The top-level summary fits 80 columns by 40 lines.</summary>
 internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
 {
     private const string Summary = """

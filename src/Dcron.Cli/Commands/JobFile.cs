@@ -5,18 +5,18 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Reads a file of job documents, or of others: JSON (one, several in a row, or arrays of them) or YAML (likewise, parted by <c>---</c>).</summary>
+/// <summary>Parses a file of job or calendar documents. JSON and YAML files may hold one document, a sequence or arrays.</summary>
 internal static class JobFile
 {
     private static readonly JsonReaderOptions SeveralValues = new() { AllowMultipleValues = true };
 
-    /// <param name="Place">Where it stands, for messages.</param>
+    /// <param name="Place">The document's location, for error messages.</param>
     public sealed record Document(string Place, JsonElement Json);
 
-    /// <exception cref="Failure">It is neither JSON nor YAML, or holds nothing.</exception>
+    /// <exception cref="Failure">The text is neither JSON nor YAML, or contains no document.</exception>
     public static IReadOnlyList<Document> Parse(string text, string name, string what = "job document")
     {
-        // JSON is nearly YAML, but its own reader gives the better message.
+        // The YAML parser accepts most JSON, but the JSON parser gives better error messages.
         var roots = IsJson(text, name) ? ParseJson(text, name) : ParseYaml(text, name);
         var documents = roots.SelectMany(Flatten).Select((json, i) => (Json: json, Number: i + 1)).ToList();
         if (documents.Count == 0) throw Failure.WrongCall($"{name} contains no {what}.");

@@ -9,7 +9,7 @@ namespace Dcron.Cli.Commands;
 /// <summary>The argument that names a job.</summary>
 internal static class JobName
 {
-    // A suggestion is not worth a long wait for the error.
+    // A suggestion must not delay the error message for long.
     private static readonly TimeSpan SuggestionTimeout = TimeSpan.FromSeconds(3);
 
     private const int MaxListed = 20;
@@ -22,14 +22,14 @@ internal static class JobName
     public static Argument<string[]> Several(GlobalOptions options, ArgumentArity arity) =>
         new JobArgument<string[]>("NAME") { Description = "Job names.", Arity = arity }.Suggest(options, Suggestions.JobsAsync);
 
-    /// <exception cref="Failure">The text can be no job's name; sent as it is, it could even mean another address.</exception>
+    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
     public static string Checked(string name) =>
         JobId.TryOf(name, out var job)
             ? job.Value
             : throw Failure.WrongCall($"'{name}' is not a valid job name. A name must be {JobId.WhyNot(name)}.");
 
-    /// <summary>The name itself, unless no job has it and it is the name of one watched job without its hash.</summary>
-    /// <exception cref="Failure">It is no valid name, or several watched jobs have it.</exception>
+    /// <summary>Expands the short name of a watched job, which lacks the hash, unless a job has exactly that name.</summary>
+    /// <exception cref="Failure">The name is invalid or matches several watched jobs.</exception>
     public static async Task<string> ResolveAsync(string name, Session session, CancellationToken cancel)
     {
         try
@@ -39,7 +39,7 @@ internal static class JobName
         }
         catch (Failure failure) when (failure.Status is not null)
         {
-            // The command's own request reports any other refusal.
+            // The command's own request reports any other error.
             if (failure.Status != 404) return name;
         }
 
@@ -50,7 +50,7 @@ internal static class JobName
             [.. found.Take(MaxListed).Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Some([.. job.Crontab.Nodes])})")]);
     }
 
-    /// <summary>Without duplicates. Nothing is sent unless every name is valid.</summary>
+    /// <summary>Resolves names and removes duplicates. No request is sent unless every name is valid.</summary>
     public static async Task<List<string>> ResolveAllAsync(IEnumerable<string> names, Session session, CancellationToken cancel)
     {
         var resolved = new List<string>();
@@ -58,11 +58,11 @@ internal static class JobName
         return [.. resolved.Distinct(StringComparer.Ordinal)];
     }
 
-    /// <summary>For a filter, which may be absent, and is checked by the server.</summary>
+    /// <summary>Resolves an optional job filter. An invalid name is passed on for the server to check.</summary>
     public static async Task<string?> ResolveFilterAsync(string? name, Session session, CancellationToken cancel) =>
         JobId.TryOf(name, out _) ? await ResolveAsync(name, session, cancel) : name;
 
-    /// <summary>If the failure reports one of the command's jobs as not found, where it is or which one may be meant. Otherwise null.</summary>
+    /// <summary>For a "job not found" failure, a hint that the job is in the trash or has a similar name. Otherwise null.</summary>
     public static async Task<string?> FindHintAsync(Failure failure, ParseResult parsed, Session session, CancellationToken cancel)
     {
         var missing = parsed.CommandResult.Children.OfType<ArgumentResult>().Where(result => result.Argument is IJobArgument)
@@ -73,7 +73,7 @@ internal static class JobName
         return await FindSimilarAsync(missing, session, cancel) is { } similar ? $"Did you mean '{similar}'?" : null;
     }
 
-    /// <summary>Says on standard error if there is no such job. For filters, where that is not an error.</summary>
+    /// <summary>Warns on standard error if the job does not exist. Used for filters, where that is not an error.</summary>
     public static async Task NoteIfMissingAsync(string name, Session session, CancellationToken cancel)
     {
         try

@@ -3,11 +3,11 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Reads a repeated <c>--label</c> of which all must match.</summary>
+/// <summary>Reads repeated <c>--label</c> options, all of which must match.</summary>
 internal static class LabelOptions
 {
-    /// <param name="remedy">For a label that is given twice.</param>
-    /// <exception cref="Failure">One is malformed or repeated.</exception>
+    /// <param name="remedy">Advice to show if a label is given twice.</param>
+    /// <exception cref="Failure">A label is malformed or repeated.</exception>
     public static Dictionary<string, string> Read(string[] texts, string remedy)
     {
         var labels = new Dictionary<string, string>();

@@ -17,7 +17,7 @@ internal static class LabelSyntax
     {
         if (parsed.CommandResult.Children.OfType<OptionResult>().FirstOrDefault(result => result.Option.Name == OptionName) is not { } given) return;
 
-        // A repeatable --label sets the labels of something new, so the existing jobs do not show whether the text is intended.
+        // A repeatable --label sets the labels of a new resource, so existing jobs cannot show whether the text is intended.
         var isRepeatable = given.Option is Option<string[]>;
         foreach (var text in given.Tokens.Select(token => token.Value))
         {

@@ -9,7 +9,7 @@ internal static class PairOptions
     public static Option<string[]> Create(string name, string description, string form = "NAME=VALUE") =>
         new(name) { Description = description + " Repeatable.", HelpName = form };
 
-    /// <exception cref="Failure">A value does not have the form.</exception>
+    /// <exception cref="Failure">A value does not have the form <c>NAME=VALUE</c>.</exception>
     public static List<KeyValuePair<string, string>> Read(ParseResult parsed, Option<string[]> option)
     {
         var pairs = new List<KeyValuePair<string, string>>();

@@ -5,7 +5,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>What can be said of a pause: why, by whom, until when.</summary>
+/// <summary>The options of a pause: reason, author and expiry.</summary>
 internal sealed class PauseOptions
 {
     private readonly ReasonOptions reason = new();
@@ -19,7 +19,7 @@ internal sealed class PauseOptions
         verb.Add(until);
     }
 
-    /// <exception cref="Failure">The time is none.</exception>
+    /// <exception cref="Failure">The expiry time is invalid.</exception>
     public PauseRequest Read(ParseResult parsed, Terminal terminal)
     {
         var (why, by) = reason.Read(parsed, terminal);
@@ -28,7 +28,7 @@ internal sealed class PauseOptions
 
     public static string Line(PauseResponse pause) => Line(pause.At, pause.Until, pause.By, pause.Reason);
 
-    /// <summary>A pause or a drain in a line: since when, until when, by whom, why.</summary>
+    /// <summary>Describes a pause or a drain in one line.</summary>
     public static string Line(DateTimeOffset at, DateTimeOffset? until, string by, string reason) =>
         $"since {at.Text()}{(until is { } end ? $" until {end.Text()}" : "")}{(by.Length > 0 ? $" by {by}" : "")}{(reason.Length > 0 ? $": {reason}" : "")}";
 }

@@ -4,7 +4,7 @@ using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Why something is asked for, and by whom. It is kept with what it changes, or in the log.</summary>
+/// <summary>The <c>--reason</c> and <c>--by</c> options, which are stored with the changed resource or logged.</summary>
 internal sealed class ReasonOptions
 {
     private readonly Option<string?> reason = new("--reason") { Description = "Reason to record for this action.", HelpName = "TEXT" };

@@ -5,10 +5,10 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>One run of one command: the server it asks, and the form in which it prints what it has learnt.</summary>
+/// <summary>The API client and output format of one command invocation.</summary>
 internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiClient> connect) : IDisposable
 {
-    // Commands that ask no server need no good address of one.
+    // Created lazily, so that offline commands do not need a valid endpoint.
     private DcronApiClient? api;
 
     private object? connecting;
@@ -19,14 +19,14 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     /// <summary>Parallel requests must share one connection, because its key makes them one change for undo.</summary>
     public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connecting, connect);
 
-    /// <summary>What is printed is for people, and not for programs.</summary>
+    /// <summary>True if the output format is the table format rather than a machine-readable one.</summary>
     public bool ForPeople { get; } = form == OutputForm.Table;
 
-    /// <summary>The same, printing elsewhere; it is not to be disposed.</summary>
+    /// <summary>A view of this session that prints to another terminal. Do not dispose it.</summary>
     public Session On(Terminal other) => new(other, form, () => Api);
 
-    /// <param name="names">What the answer is about, for <c>--output name</c>.</param>
-    /// <param name="table">Prints it for people.</param>
+    /// <param name="names">The names to print for <c>--output name</c>.</param>
+    /// <param name="table">Prints the human-readable form.</param>
     public void Print(JsonElement answer, IEnumerable<string> names, Action table)
     {
         switch (form)
@@ -35,7 +35,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
                 JsonOutput.Print(Terminal, answer);
                 break;
             case OutputForm.Yaml:
-                // Several answers of one run are documents of one stream.
+                // Multiple responses become documents of one YAML stream.
                 if (hasPrinted) Terminal.Out.WriteLine("---");
                 YamlWriter.Write(Terminal.Out, answer);
                 break;
@@ -50,14 +50,14 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
         hasPrinted = true;
     }
 
-    /// <summary>Programs get the server's whole answer, and people what its record has.</summary>
+    /// <summary>JSON and YAML print the full response. The other formats use the deserialized record.</summary>
     public void Print<T>(Response<T> answer, Func<T, IEnumerable<string>> names, Action<T> table) where T : class =>
         Print(answer.Json, form == OutputForm.Name ? names(answer.Value) : [], () => table(answer.Value));
 
-    /// <summary>Prints one line for people.</summary>
+    /// <summary>Prints a response whose human-readable form is a single line.</summary>
     public void Say<T>(Response<T> answer, string name, string line) where T : class => Print(answer.Json, [name], () => Terminal.Out.WriteLine(line));
 
-    /// <summary>Prints several answers, or the items of one, as an array.</summary>
+    /// <summary>Prints several responses, or the items of one response, as an array.</summary>
     public void PrintAll<T>(IReadOnlyList<Response<T>> items, IEnumerable<string> names, Action<List<T>> table) where T : class => Print(
         json =>
         {
@@ -68,7 +68,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
         names,
         () => table([.. items.Select(item => item.Value)]));
 
-    /// <summary>As for an answer of the server, of what this program has put together.</summary>
+    /// <summary>Prints locally built JSON like a server response.</summary>
     public void Print(Action<Utf8JsonWriter> answer, IEnumerable<string> names, Action table) =>
         Print(ForPeople ? default : JsonOutput.Element(answer), names, table);
 
@@ -76,7 +76,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     public Task PrintListAsync<T>(IAsyncEnumerable<Response<T>> items, Func<T, string> name, Func<Task> table) where T : class =>
         PrintListAsync(items, item => item.Json, item => name(item.Value), table);
 
-    /// <param name="table">Enumerates the items itself.</param>
+    /// <param name="table">Prints the human-readable form. It must enumerate the items itself.</param>
     public async Task PrintListAsync<T>(IAsyncEnumerable<T> items, Func<T, JsonElement> json, Func<T, string> name, Func<Task> table)
     {
         switch (form)

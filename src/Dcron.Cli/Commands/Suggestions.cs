@@ -5,32 +5,32 @@ using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Names that only the server knows, for whoever presses the tab key.</summary>
+/// <summary>Tab completion for names that only the server knows.</summary>
 internal static class Suggestions
 {
-    // Beyond that a person thinks that the key does nothing.
+    // Kept short, or the tab key seems unresponsive.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    /// <param name="typed">The beginning of the word.</param>
+    /// <param name="typed">The prefix typed so far.</param>
     public delegate Task<IEnumerable<string>> Source(DcronApiClient api, string typed, CancellationToken cancel);
 
     public static T Suggest<T>(this T argument, GlobalOptions options, Source source)
         where T : Argument
     {
-        // Without it the help prints the suggestions in place of the name.
+        // Otherwise the help prints the suggestions in place of the name.
         argument.HelpName ??= argument.Name;
         argument.CompletionSources.Add(context => Names(context, options, source));
         return argument;
     }
 
-    /// <summary>There may be very many jobs, so the server looks for what has been typed.</summary>
+    /// <summary>Filters on the server, because there may be many jobs.</summary>
     public static async Task<IEnumerable<string>> JobsAsync(DcronApiClient api, string typed, CancellationToken cancel) =>
         await api.ListJobsAsync(new JobFilter(typed.Length > 0 ? typed : null), 1000, cancel).Select(job => new JobOutline(job.Json).Name).ToListAsync(cancel);
 
     public static async Task<IEnumerable<string>> NodesAsync(DcronApiClient api, string typed, CancellationToken cancel) =>
         (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name);
 
-    // The library wants them at once, and this process does nothing else meanwhile.
+    // The library's completion API is synchronous. Blocking is harmless, because the process does nothing else.
     private static IEnumerable<string> Names(CompletionContext context, GlobalOptions options, Source source)
     {
         try
@@ -41,7 +41,7 @@ internal static class Suggestions
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {
-            // A message would land in the middle of what the person types.
+            // An error message would garble the command line that is being typed.
             return [];
         }
     }
