@@ -29,9 +29,11 @@ internal sealed class EditOptions
     }
 
     /// <exception cref="Failure">Nothing is set, or a tag or a label has no value.</exception>
-    public JsonObject Read(ParseResult parsed) => All.All(option => parsed.GetResult(option) is null)
-        ? throw Failure.WrongCall($"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}.")
-        : new JsonObject
+    public JsonObject Read(ParseResult parsed)
+    {
+        if (All.All(option => parsed.GetResult(option) is null))
+            throw Failure.WrongCall($"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}.");
+        return new JsonObject
         {
             ["tags"] = Pairs(parsed, tags),
             ["removeTags"] = Names(parsed, noTags),
@@ -44,6 +46,7 @@ internal sealed class EditOptions
             ["retries"] = parsed.GetValue(retries),
             ["owner"] = parsed.GetValue(owner) is { } line ? OwnerText.Read(line) : null,
         };
+    }
 
     private static JsonArray Names(ParseResult parsed, Option<string[]> option) => new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);
 
