@@ -6,19 +6,19 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>One thing as it was and as it is to be.</summary>
+/// <summary>A change to one job, calendar, pause or drain, with its state before and after.</summary>
 public abstract record ChangeStep
 {
-    /// <summary>What it is about, for people: a job by its name alone.</summary>
+    /// <summary>The display name of the changed resource. For a job, this is just its name.</summary>
     public abstract string Thing { get; }
 
     public abstract Right Needs { get; }
 
-    /// <param name="Before">Null: it comes out of the trash.</param>
-    /// <param name="After">Null: it is deleted.</param>
+    /// <param name="Before">Null if the job is restored from the trash.</param>
+    /// <param name="After">Null if the job is deleted.</param>
     public sealed record Job(JobId Name, JobDefinition? Before, JobDefinition? After) : ChangeStep
     {
-        /// <summary>The pause with which it was deleted: the trash does not keep every job.</summary>
+        /// <summary>The job's pause when it was deleted. It is stored here because the trash does not keep every job.</summary>
         public Pause? Paused { get; init; }
 
         public override string Thing => Name.Value;
@@ -26,10 +26,10 @@ public abstract record ChangeStep
         public override Right Needs => Right.Edit;
     }
 
-    /// <param name="Before">Known only to an undo or a conditional step; null: there was none.</param>
+    /// <param name="Before">Set only for an undo or a conditional step, where null means that the calendar did not exist.</param>
     public sealed record Calendar(CalendarId Name, CalendarDefinition? Before, CalendarDefinition? After) : ChangeStep
     {
-        /// <summary>It is taken only while the calendar is as <see cref="Before"/> says.</summary>
+        /// <summary>Whether the step applies only if the calendar still equals <see cref="Before"/>.</summary>
         public bool IsConditional { get; init; }
 
         public override string Thing => $"calendar {Name}";
@@ -37,13 +37,13 @@ public abstract record ChangeStep
         public override Right Needs => Right.EditAll;
     }
 
-    /// <summary>Something is kept from working, for a reason and by somebody, or works again (null).</summary>
+    /// <summary>Sets a pause or drain, or removes it if <paramref name="After"/> is null.</summary>
     public abstract record Hold(Pause? After) : ChangeStep
     {
-        /// <summary>Known only to an undo.</summary>
+        /// <summary>The expected current pause or drain. Set only for an undo.</summary>
         public Pause? Before { get; init; }
 
-        /// <summary>Whether it is the hold that the step starts from. One that an undo has restored names its first author in parentheses.</summary>
+        /// <summary>Whether the current pause equals <see cref="Before"/>. A pause restored by an undo names its original author in parentheses.</summary>
         public bool StartsFrom(Pause? present) =>
             Before is null || present is null
                 ? Before == present
@@ -53,7 +53,7 @@ public abstract record ChangeStep
 
         private static bool Alike(Pause one, Pause other) => one.Reason == other.Reason && Millis(one.Until) == Millis(other.Until);
 
-        // As the journal keeps it.
+        // The journal stores times with millisecond precision.
         private static long? Millis(DateTimeOffset? at) => at?.ToUnixTimeMilliseconds();
     }
 
@@ -64,7 +64,7 @@ public abstract record ChangeStep
         public override Right Needs => Right.Operate;
     }
 
-    /// <param name="Label">Null: all jobs.</param>
+    /// <param name="Label">Null to pause or resume all jobs.</param>
     public sealed record LabelPause(JobLabel? Label, Pause? After) : Hold(After)
     {
         public string Id => PauseRule.IdOf(Label);

@@ -4,17 +4,17 @@ using Dcron.Core.Identity;
 namespace Dcron.Core.Changes;
 
 /// <summary>Identifies a change and its author.</summary>
-/// <param name="By">Empty: not said.</param>
-/// <param name="Title">Empty: it is derived from the steps.</param>
+/// <param name="By">The author's name, or empty if none was given.</param>
+/// <param name="Title">Empty to derive the title from the steps.</param>
 public sealed record ChangeHeader(string Id, Caller Caller, string By, DateTimeOffset At, string Title = "");
 
-/// <summary>How far a bulk change or an undo is.</summary>
-/// <param name="RunId">Tells one undo from another that a second node has begun.</param>
+/// <summary>The progress of a bulk change or an undo.</summary>
+/// <param name="RunId">Distinguishes undo attempts that were started on different nodes.</param>
 public sealed record ChangeProgress(string RunId, int Count)
 {
     public const int MaxStoredRemarks = 50;
 
-    /// <summary>Less than <see cref="Count"/> at the end, if it was stopped.</summary>
+    /// <summary>The number of steps with a result. It stays below <see cref="Count"/> if the change was stopped.</summary>
     public int Answered { get; init; }
 
     public int Done { get; init; }
@@ -29,7 +29,7 @@ public sealed record ChangeProgress(string RunId, int Count)
 
     public int Bytes => 64 + (3 * (Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length) + Unreached.Sum(node => node.Length)));
 
-    /// <summary>As it is stored. The request that made it gets the full lists.</summary>
+    /// <summary>A truncated copy for storage. Only the original request gets the full lists.</summary>
     public ChangeProgress Abridged() => this with { Refused = Abridge(Refused), LeftOut = Abridge(LeftOut), Unreached = [.. Unreached.Take(MaxStoredRemarks)] };
 
     private static ImmutableArray<Remark> Abridge(ImmutableArray<Remark> remarks) =>
@@ -60,20 +60,20 @@ public sealed record ChangeSummary(ChangeHeader Header)
 
     public bool IsPartlyReverted { get; init; }
 
-    /// <summary>Null: it is no bulk change.</summary>
+    /// <summary>The progress of a bulk change, or null for any other change.</summary>
     public ChangeProgress? Doing { get; init; }
 
-    /// <summary>The latest attempt; null: there has been none.</summary>
+    /// <summary>The progress of the latest undo attempt, or null if there was none.</summary>
     public ChangeProgress? Undoing { get; init; }
 
-    /// <summary>A node is making or undoing it, and has reported within <see cref="ChangeHistory.Lease"/>.</summary>
+    /// <summary>Whether a node is applying or undoing the change, and has reported progress within <see cref="ChangeHistory.Lease"/>.</summary>
     public bool IsRunning { get; init; }
 
     public ChangeProgress Latest => Undoing ?? Doing ?? new ChangeProgress("", Items) { Answered = Items, Done = Items, IsOver = true };
 
     public bool CanUndo => !IsRunning && PendingItems > 0;
 
-    /// <summary>The word that the API reports.</summary>
+    /// <summary>The state as the API reports it.</summary>
     public string State => (Undoing, IsRunning) switch
     {
         (null, true) => "doing",

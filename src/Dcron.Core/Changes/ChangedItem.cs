@@ -8,8 +8,8 @@ using Dcron.Core.Documents;
 namespace Dcron.Core.Changes;
 
 /// <summary>How to revert one item.</summary>
-/// <param name="Step">Null: there is nothing that can or must be sent.</param>
-/// <param name="Conflict">What stays as it is, and why. It names fields but never their values. Null: all of it is reverted.</param>
+/// <param name="Step">Null if no step is needed or possible.</param>
+/// <param name="Conflict">Explains which part cannot be reverted, with field names but never values. Null if there is no conflict.</param>
 public sealed record Reversal(ChangeStep? Step, string? Conflict = null);
 
 /// <summary>One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.</summary>
@@ -30,7 +30,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
 
     public bool IsJob => Target is StepTarget.Job or StepTarget.JobPause;
 
-    /// <summary>Items are reverted in this order: a calendar must exist for as long as jobs name it, and a job before it is paused.</summary>
+    /// <summary>The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is paused.</summary>
     public int Phase => Target switch { StepTarget.Calendar => IsNew ? 3 : 0, StepTarget.Job => 1, _ => 2 };
 
     public string Verb => (Target, Steps[^1].Action) switch
@@ -47,11 +47,11 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
 
     private IEnumerable<RecordedStep> OwnSteps => Steps.Where(step => step.Target == Target);
 
-    /// <summary>Groups steps, in the order of their undo.</summary>
+    /// <summary>Groups steps into items, sorted in undo order.</summary>
     public static ImmutableArray<ChangedItem> Of(IEnumerable<RecordedStep> steps)
     {
         var created = new HashSet<string>(StringComparer.Ordinal);
-        // The pause of a new job goes with the job. As an item of its own, it would resume a job whose deletion is refused.
+        // Group a new job's pause with the job. Otherwise an undo that cannot delete the job would still resume it.
         var groups = steps.GroupBy(step =>
         {
             if (step is { Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }) created.Add(step.Name);
@@ -68,7 +68,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         return things is [var one] ? $"{verb} {one}" : $"{verb} {things.Count:N0} {(items.All(item => item.IsJob) ? "jobs" : "items")}";
     }
 
-    /// <param name="present">Null: there is no such job.</param>
+    /// <param name="present">The current definition, or null if the job does not exist.</param>
     public Reversal Revert(JobDefinition? present)
     {
         var name = JobId.Of(Name);
@@ -80,7 +80,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         return new Reversal(new ChangeStep.Job(name, present, wanted) { Paused = pause }, conflict);
     }
 
-    /// <param name="present">Null: there is no such calendar.</param>
+    /// <param name="present">The current definition, or null if the calendar does not exist.</param>
     public Reversal Revert(CalendarDefinition? present)
     {
         var name = CalendarId.Of(Name);
@@ -90,7 +90,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         return new Reversal(Equals(wanted, present) ? null : new ChangeStep.Calendar(name, present, wanted), conflict);
     }
 
-    /// <summary>For a pause or drain. Its step is compared with the present state when it is taken.</summary>
+    /// <summary>Reverts a pause or drain. The step is compared with the current state later, when it is executed.</summary>
     public Reversal RevertHold()
     {
         if (Steps.Any(step => step.Action == StepAction.Unknown)) return new Reversal(null, NotKnown);

@@ -29,7 +29,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
     {
         var open = Fields.Where(field => !Has(present, field.Path, field.Before)).ToList();
         var conflicts = open.FindAll(field => !Has(present, field.Path, field.After));
-        // Half of one command with half of another is something that nobody has asked to run.
+        // Never revert a job's work partially: mixing two versions could produce an unintended command.
         var keepsWork = conflicts.Exists(field => field.Path[0] == "work");
         var reverted = open.Except(conflicts).Where(field => !keepsWork || field.Path[0] != "work").ToList();
         var document = DocumentChanges.Apply(present, reverted.Select(field => field with { After = field.Before }));
@@ -37,7 +37,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
         return (document, [.. conflicts.Select(field => field.Field)]);
     }
 
-    // Documents omit empty objects, so the first label would otherwise be a change of all labels.
+    // Documents omit empty objects, so without this split, adding the first label would count as changing all labels.
     private static IEnumerable<DocumentChange> Leaves(DocumentChange change) =>
         change is { Before: null, After: JsonObject { Count: > 0 } } or { Before: JsonObject { Count: > 0 }, After: null }
             ? DocumentChanges.Between(change.Before as JsonObject ?? [], change.After as JsonObject ?? [])

@@ -5,7 +5,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>What a change does to the runs of the next day: the situations before and after it, compared job by job.</summary>
+/// <summary>Predicts how a change affects the next day's runs, by comparing each job before and after it.</summary>
 public sealed class Forecast
 {
     public static readonly TimeSpan Span = TimeSpan.FromDays(1);
@@ -20,9 +20,9 @@ public sealed class Forecast
     private Forecast(ForecastInput present, ForecastInput wanted, DateTimeOffset now, int most) =>
         (this.now, before, after) = (now, new ForecastWindow(present, now, now + Span, most), new ForecastWindow(wanted, now, now + Span, most));
 
-    /// <summary>The gravest first; none: nothing changes.</summary>
-    /// <param name="most">So many due times are looked at on either side.</param>
-    /// <exception cref="OperationCanceledException">Nobody wants it any more.</exception>
+    /// <summary>Returns the impacts, most severe first. Empty if no runs change.</summary>
+    /// <param name="most">The maximum number of due times to examine, applied separately before and after the change.</param>
+    /// <exception cref="OperationCanceledException">The caller cancelled the forecast.</exception>
     public static ImmutableArray<Impact> Of(
         ForecastInput present, Proposal proposal, DateTimeOffset now, int most = DuePlan.MaxDueTimes, CancellationToken cancel = default)
     {
@@ -92,7 +92,7 @@ public sealed class Forecast
     {
         if (!lostNodes.TryGetValue((was.Nodes, will.Nodes), out var lost)) lostNodes[(was.Nodes, will.Nodes)] = lost = was.Nodes.Except(will.Nodes).Count();
         var gained = will.Nodes.Count - was.Nodes.Count + lost;
-        // A node is chosen shortly before the start, each as often as any other.
+        // Estimate the share of runs that move. Nodes are chosen shortly before the start, with equal probability.
         var share = Math.Min(1, Used(was) * Math.Max((double)lost / was.Nodes.Count, (double)gained / will.Nodes.Count));
         if (Used(will) != Used(was)) Note(Used(will) < Used(was) ? ImpactKind.FewerNodes : ImpactKind.MoreNodes, runs, job);
         else if (share > 0) Note(ImpactKind.OtherNode, runs * share, job);
@@ -100,7 +100,7 @@ public sealed class Forecast
         static int Used(ForecastWindow.ForecastEntry one) => Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
     }
 
-    // The last due time by one schedule, where the next by the other is so near to it that both stand for the same turn: 02:00 and 02:30, at 02:10.
+    // Returns one schedule's last due time if the other's next is close enough to be the same run, such as 02:00 and 02:30 at 02:10.
     private DateTimeOffset? Echo(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
         coming is { } next && DueTimes.Latest(one, now - Span, now, 1) is [var last]
         && 2 * (next - last) < one.NextDue(last) - last && 2 * (next - last) < other.NextDue(next) - next

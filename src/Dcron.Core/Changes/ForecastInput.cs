@@ -5,12 +5,12 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>All that decides what runs when and where.</summary>
-/// <param name="Jobs">Each with its own pause; that of a rule follows from <paramref name="Pauses"/>.</param>
+/// <summary>The cluster state that determines when and where jobs run.</summary>
+/// <param name="Jobs">Each job with its own pause. Pauses by rule come from <paramref name="Pauses"/>.</param>
 public sealed record ForecastInput(
     IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs, ImmutableArray<NodeView> Nodes, CalendarCatalogue Calendars, PauseRules Pauses)
 {
-    /// <summary>When the present cooldown of a job ends.</summary>
+    /// <summary>The end of each job's current cooldown.</summary>
     public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } = ImmutableDictionary<JobId, DateTimeOffset>.Empty;
 
     public static ForecastInput Of(
@@ -21,7 +21,7 @@ public sealed record ForecastInput(
         Cooldowns = jobs.Where(job => job.CooldownUntil is not null).ToDictionary(job => job.Definition.Name, job => job.CooldownUntil!.Value),
     };
 
-    /// <summary>A job that is no longer what its step starts from stays as it is, as it would.</summary>
+    /// <summary>Simulates the steps. As in a real change, a step is skipped if its job has been modified since.</summary>
     public ForecastInput After(IEnumerable<ChangeStep> steps)
     {
         var (jobs, nodes, calendars, pauses) = (Jobs.ToDictionary(), Nodes, Calendars, Pauses);

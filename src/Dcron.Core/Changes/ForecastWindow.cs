@@ -6,8 +6,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>When and where each job runs in a situation, if every run succeeds. Jobs that are alike in either get the same object for it.</summary>
-/// <param name="most">So many due times are looked at in all.</param>
+/// <summary>Computes when and where jobs run in a period, assuming that every run succeeds. Equal schedules and targets share cached results.</summary>
+/// <param name="most">The maximum total number of due times to examine.</param>
 internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset after, DateTimeOffset through, int most)
 {
     private readonly Dictionary<string, HashSet<string>> nodes = [];
@@ -15,12 +15,12 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
     private readonly Dictionary<JobId, DateTimeOffset[]?> following = [];
     private int looked;
 
-    /// <param name="Job">Under its calendars.</param>
-    /// <param name="From">Before this it is paused, or in its cooldown.</param>
-    /// <param name="Nodes">Those that can run it.</param>
+    /// <param name="Job">The definition, bound to its calendars.</param>
+    /// <param name="From">The end of the job's pause or cooldown.</param>
+    /// <param name="Nodes">The nodes that are eligible to run the job.</param>
     public sealed record ForecastEntry(JobDefinition Job, DateTimeOffset From, HashSet<string> Nodes);
 
-    /// <summary>Null: there is no such job.</summary>
+    /// <summary>Null if the job does not exist.</summary>
     public ForecastEntry? Of(JobId name)
     {
         if (!situation.Jobs.TryGetValue(name, out var job)) return null;
@@ -31,7 +31,7 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
         return new ForecastEntry(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Demand));
     }
 
-    /// <summary>The due times for which it runs, in order; null: there is too much to count.</summary>
+    /// <summary>The job's due times in order, or null if there are too many to count.</summary>
     public DateTimeOffset[]? Runs(ForecastEntry? job)
     {
         if (job is null || job.Nodes.Count == 0 || job.From > through) return [];
@@ -41,7 +41,7 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
     private DateTimeOffset[]? Timed(JobDefinition job, DateTimeOffset since)
     {
         if (job.NextDue(since) is not { } first || first > through) return [];
-        // The first due time tells apart what 'H' means for each.
+        // The key includes the first due time because 'H' resolves differently for each job.
         var key = (job.Schedule, first, job.ExpiresAt, job.OnExcluded, string.Join(' ', job.Applied.Select(calendar => calendar.Name)));
         if (!timed.TryGetValue(key, out var runs)) timed[key] = runs = Counted(DueTimes.Looks(job, since, through));
         return runs;
@@ -49,7 +49,7 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
 
     private DateTimeOffset[]? Following(ForecastEntry job, AfterSchedule schedule)
     {
-        // A draft may close a circle, which is refused only when it is saved.
+        // A draft may contain a dependency cycle, which is rejected only on save.
         if (!following.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure) return following[job.Job.Name];
         if (looked > most || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return following[job.Job.Name] = null;
         IEnumerable<DateTimeOffset>? joined = null;

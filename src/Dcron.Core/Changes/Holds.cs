@@ -4,10 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>Pauses and drains in the form that a <see cref="ChangeStep.Hold"/> compares. Null: there is none.</summary>
+/// <summary>Converts pauses and drains to the form that <see cref="ChangeStep.Hold"/> compares. Null converts to null.</summary>
 public static class Holds
 {
-    /// <summary>The job's own pause, and not that of a label.</summary>
+    /// <summary>The job's own pause, ignoring pauses by label.</summary>
     public static Pause? Of(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
 
     public static Pause? Of(PauseRule? rule) => rule is null ? null : new Pause(rule.At, rule.Reason) { By = rule.By, Until = rule.Until };

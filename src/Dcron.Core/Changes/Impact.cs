@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>What can become of a job's runs by a change, the gravest first. The API tells these names.</summary>
+/// <summary>The effects that a change can have on a job's runs, most severe first. The API exposes these names.</summary>
 public enum ImpactKind
 {
     LosesNode,
@@ -20,19 +20,19 @@ public enum ImpactKind
     Uncounted,
 }
 
-/// <summary>A job, and the first of its runs that is concerned: when it would have been, and when it will be.</summary>
+/// <summary>An affected job, with the time of its first affected run before and after the change.</summary>
 public sealed record ImpactedJob(JobId Name, DateTimeOffset? Before, DateTimeOffset? After);
 
 /// <summary>One line of a <see cref="Forecast"/>.</summary>
-/// <param name="Named">The first of the jobs, by name.</param>
+/// <param name="Named">The first <see cref="MaxNamed"/> affected jobs, sorted by name.</param>
 public sealed record Impact(ImpactKind Kind, int Jobs, long Runs, ImmutableArray<ImpactedJob> Named)
 {
     public const int MaxNamed = 100;
 
-    /// <summary>Work is left undone, or done twice.</summary>
+    /// <summary>Whether work would be skipped or done twice.</summary>
     public bool IsHarm => Kind <= ImpactKind.FewerNodes;
 
-    /// <summary>A sentence without its full stop.</summary>
+    /// <summary>A one-sentence description, without a final period.</summary>
     public string Text => Kind switch
     {
         ImpactKind.LosesNode => OfJobs("loses its", "lose their") + " only eligible node" + (Runs > 0 ? $": {Counted(Runs, "run")} cannot start" : ""),

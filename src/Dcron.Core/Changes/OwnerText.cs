@@ -5,7 +5,7 @@ namespace Dcron.Core.Changes;
 /// <summary>An owner on one line: <c>Ops &lt;ops@example.org&gt;</c>, either part alone, or <c>none</c>.</summary>
 public static class OwnerText
 {
-    /// <summary>As a document has it.</summary>
+    /// <summary>Parses the line into the owner object of a job document.</summary>
     public static JsonObject Read(string line) => line.Split(['<', '>'], StringSplitOptions.TrimEntries) switch
     {
         ["none"] => new JsonObject(),

@@ -8,17 +8,17 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>A change that is not made yet: a <see cref="Forecast"/> tells what it would do.</summary>
-/// <param name="Title">As an order, such as <c>Pause 3 jobs</c>.</param>
+/// <summary>A change that has not been applied yet. A <see cref="Forecast"/> predicts its effect.</summary>
+/// <param name="Title">An imperative phrase, such as <c>Pause 3 jobs</c>.</param>
 public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 {
-    /// <summary>Jobs that were asked for and to which it cannot be done.</summary>
+    /// <summary>The requested jobs to which the change cannot be applied.</summary>
     public ImmutableArray<Remark> LeftOut { get; init; } = [];
 
-    /// <summary>It reverses an earlier change, and leaves alone what somebody has changed since.</summary>
+    /// <summary>Whether this reverts an earlier change. An undo preserves later modifications.</summary>
     public bool IsUndo { get; init; }
 
-    /// <summary>Another as soon as it is about other things, or about jobs that are or would be defined otherwise.</summary>
+    /// <summary>A hash of the title, the affected resources, and the old and new job definitions.</summary>
     public string Fingerprint() => Steps
         .Select(step => step is ChangeStep.Job job ? Document(job.Before) + Document(job.After) : step.Thing)
         .Aggregate(StableHash.Of(Title), (sum, text) => unchecked(sum + StableHash.Of(text)))
@@ -27,7 +27,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     public static Proposal Edit(JobView present, JobDefinition wanted) =>
         new($"Edit {wanted.Name}", present.Definition.Equals(wanted) ? [] : [new ChangeStep.Job(wanted.Name, present.Definition, wanted)]);
 
-    /// <summary>Jobs that are so already have no step.</summary>
+    /// <summary>Jobs that already have the requested values get no step.</summary>
     public static Proposal Edit(IEnumerable<JobView> jobs, JobEdit edit)
     {
         var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
@@ -69,7 +69,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         return OfJobs("Delete", steps) with { LeftOut = [.. left] };
     }
 
-    /// <param name="label">Null: all jobs.</param>
+    /// <param name="label">Null to pause all jobs.</param>
     public static Proposal PauseAll(JobLabel? label, string reason, string by, DateTimeOffset? until) =>
         OfOne("Pause", new ChangeStep.LabelPause(label, Held(reason, by, until)));
 
@@ -77,7 +77,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 
     public static Proposal PutCalendar(CalendarDefinition calendar) => OfOne("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
 
-    /// <summary>Refused where the calendar is no longer the one that was seen, or where there is one and none was seen.</summary>
+    /// <summary>A conditional save. It is rejected if the calendar was created, changed or deleted since <paramref name="seen"/> was read.</summary>
     public static Proposal EditCalendar(CalendarDefinition? seen, CalendarDefinition wanted) =>
         OfOne("Save", new ChangeStep.Calendar(wanted.Name, seen, wanted) { IsConditional = true });
 
@@ -101,9 +101,9 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     private static Pause Held(string reason, string by, DateTimeOffset? until) => new(default, reason) { By = by, Until = until };
 }
 
-/// <summary>What there is to say of one thing of a change.</summary>
+/// <summary>Explains why an item of a change was skipped or rejected.</summary>
 public sealed record Remark(string Thing, string Text)
 {
-    /// <summary>It concerns some fields only, and the others are changed.</summary>
+    /// <summary>Whether the remark concerns only some fields, and the others were changed.</summary>
     public bool IsPartial { get; init; }
 }

@@ -8,7 +8,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>The numbers of this and the next two enums are stored: append only.</summary>
+/// <summary>The values of this enum and the next two are persisted, so only append new ones.</summary>
 public enum StepTarget
 {
     Job = 1,
@@ -20,13 +20,13 @@ public enum StepTarget
 
 public enum StepAction
 {
-    /// <summary>Also a pause or drain that is set or replaced.</summary>
+    /// <summary>Also used when a pause or drain is set or replaced.</summary>
     Created = 1,
     Edited = 2,
     Deleted = 3,
     Restored = 4,
 
-    /// <summary>It was changed, but its earlier state is not known.</summary>
+    /// <summary>The item was changed, but its earlier state is unknown.</summary>
     Unknown = 5,
 }
 
@@ -35,12 +35,12 @@ public enum StepState
     Applied = 1,
     Reverted = 2,
 
-    /// <summary>It was recorded ahead of a command that then changed nothing.</summary>
+    /// <summary>The step was recorded before its command ran, and the command changed nothing.</summary>
     Withdrawn = 3,
 }
 
 /// <summary>One command's effect as the change log stores it: only as much as an undo needs.</summary>
-/// <param name="Name">Of the job, calendar or node, or the label of a pause; empty for the pause of all jobs.</param>
+/// <param name="Name">The job, calendar or node name, or the label of a pause. Empty for the pause of all jobs.</param>
 /// <param name="Data">A creation has a hash of the document, an edit its <see cref="FieldPatch"/>, and a deletion the document. It may hold secrets.</param>
 public sealed record RecordedStep(StepTarget Target, string Name, StepAction Action, string Data)
 {
@@ -57,7 +57,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     /// <summary>An upper bound of its encoded size.</summary>
     public int Bytes => 48 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Data);
 
-    /// <summary>What a job command is expected to do to the job as it is now.</summary>
+    /// <summary>Predicts the steps that a command will cause, given the job's current state.</summary>
     public static IReadOnlyList<RecordedStep> Expected(JobCommand command, JobView? present)
     {
         var (name, own) = (command.Job.Value, Holds.Of(present));
@@ -78,7 +78,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
         };
     }
 
-    /// <summary>What the command did. The reply's revision shows whether somebody edited the job after <paramref name="present"/> was read.</summary>
+    /// <summary>The steps that the command caused. The reply's revision reveals any concurrent edit since <paramref name="present"/> was read.</summary>
     public static IReadOnlyList<RecordedStep> Actual(JobCommand command, JobView? present, IReadOnlyList<RecordedStep> expected, JobReply reply)
     {
         if (reply is not JobReply.Accepted { Change: not JobChange.None } accepted) return [];
@@ -94,7 +94,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     public static IReadOnlyList<RecordedStep> OfCalendar(CalendarId name, CalendarDefinition? before, CalendarDefinition? after) =>
         OfDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
 
-    /// <param name="label">Null: all jobs.</param>
+    /// <param name="label">Null for the pause of all jobs.</param>
     public static IReadOnlyList<RecordedStep> OfLabelPause(JobLabel? label, Pause? before, Pause? after) =>
         OfHold(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
 
@@ -120,7 +120,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     private static RecordedStep Created(JobCommand.Put put) =>
         new(StepTarget.Job, put.Job.Value, put.Restores is null ? StepAction.Created : StepAction.Restored, HashOf(JobDocument.ToJson(put.Definition)));
 
-    // The trash cannot stand in for the document: it keeps no ephemeral jobs, and only one of each name.
+    // Store the document, because the trash keeps no ephemeral jobs and only one job per name.
     private static RecordedStep Deleted(StepTarget target, string name, string document, Pause? pause) =>
         Of(target, name, StepAction.Deleted, new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = Write(pause) });
 

@@ -7,25 +7,22 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>
-/// An overfull hour made even: its jobs get other minutes, the longest first, each where least is going on. None starts earlier than it did, since
-/// what it works on may not be there yet, and none leaves its hour.
-/// </summary>
-/// <param name="Before">Jobs at work in each minute of the hour and of the one after it.</param>
-/// <param name="Unknown">Jobs of the hour that have not succeeded lately: they count as a minute long.</param>
-/// <param name="Uncounted">Jobs that are in neither curve, since there were too many due times.</param>
+/// <summary>Evens out a busy hour by moving its jobs, longest first, to the least loaded minutes. A job stays within its hour and never starts earlier, because its input may not be ready.</summary>
+/// <param name="Before">The number of running jobs in each minute of this hour and the next.</param>
+/// <param name="Unknown">The number of jobs in the hour without a recent success. Each is assumed to take one minute.</param>
+/// <param name="Uncounted">The number of jobs omitted from both curves because there were too many due times.</param>
 public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, ImmutableArray<int> After, Proposal Proposal, int Unknown, int Uncounted)
 {
     public const int Hour = 60;
     public const int Minutes = 2 * Hour;
 
-    /// <summary>The most that are at work in one minute of the hour.</summary>
+    /// <summary>The highest number of running jobs in any minute of the hour.</summary>
     public int PeakBefore => Before[..Hour].Max();
 
     public int PeakAfter => After[..Hour].Max();
 
-    /// <param name="jobs">All of the situation: also those that stay take room.</param>
-    /// <param name="mayMove">Which are asked for.</param>
+    /// <param name="jobs">All jobs, because those that stay in place also add load.</param>
+    /// <param name="mayMove">Selects the jobs that may be moved.</param>
     public static Spread Of(ForecastInput situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
     {
         var outlook = new ForecastWindow(situation, from.AddMinutes(-Hour).AddTicks(-1), from.AddMinutes(Minutes).AddTicks(-1), DuePlan.MaxDueTimes);
@@ -67,16 +64,16 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
     }
 
-    /// <summary>Why it is too late to make it; null: it is not.</summary>
+    /// <summary>Why the proposal is too stale to apply, or null if it is still valid.</summary>
     public string? WhyNotAt(DateTimeOffset now) =>
         Proposal.Steps.FirstOrDefault(step => step is ChangeStep.Job { Before: { } job } && HasJustBeenDue(job, now)) is { } late
             ? $"No changes were made: '{late.Thing}' was due since the preview and would run twice this hour. Cancel to get a new proposal."
             : null;
 
-    // By how much it may be delayed. It is to end within the hour, or a long one to start in its first half: else the crowd would only be pushed on.
+    // A job must finish within the hour, or start in its first half if it is long. Otherwise the peak would only move to the next hour.
     private static int Room(int minute, int start, int takes) => Math.Clamp(Hour - Math.Min(takes, Hour / 2) - start, 0, Hour - 1 - minute);
 
-    // From the time at which it was to start, so with any wait for a slot. A backfill ends days after its due time, and tells nothing.
+    // Measured from the planned start, so it includes any wait for a slot. Backfills end days after their due time and are ignored.
     private static TimeSpan? UsualLength(JobView job) => job.Last
         .Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
         .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.StartOf(last.Execution.Due) : last.Execution.Due))
@@ -84,7 +81,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         ? known[(known.Count - 1) / 2]
         : null;
 
-    // Thousands of jobs may share the same ten thousand due times.
+    // Uses binary search because thousands of jobs may share the same ten thousand due times.
     private static IEnumerable<DateTimeOffset> OneAMinute(DateTimeOffset[] runs)
     {
         for (var i = 0; i < runs.Length; i = ~Array.BinarySearch(runs, runs[i].AddSeconds(60 - runs[i].Second).AddTicks(-1))) yield return runs[i];
@@ -99,7 +96,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         return HasJustBeenDue(job, now) ? "it was just due and would run twice this hour" : null;
     }
 
-    // A job of every hour of the day always has, and could never move.
+    // Jobs that run every hour are exempt. They have always just been due, so they could never be moved.
     private static bool HasJustBeenDue(JobDefinition job, DateTimeOffset now) =>
         CronMinute.Number(CronMinute.Of(job.Schedule)) is { } minute && job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now
         && !Enumerable.Range(0, TimeSpan.HoursPerDay).All(hours => job.NextDue(due.AddHours(hours)) <= due.AddHours(hours + 1));
@@ -114,14 +111,14 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         ImmutableArray<JobId> Parents(JobId job) => (situation.Jobs.GetValueOrDefault(job).Definition?.Schedule as AfterSchedule)?.Jobs ?? [];
     }
 
-    /// <summary>Jobs at work by minute, from an hour before the curve until an hour after it.</summary>
+    /// <summary>The number of running jobs per minute, from an hour before the curve until an hour after it.</summary>
     private sealed class Load
     {
         private readonly int[] jobs = new int[Hour + Minutes + Hour];
 
         public ImmutableArray<int> Curve => [.. jobs.AsSpan(Hour, Minutes)];
 
-        /// <summary>The minutes in which a job is at work, each once.</summary>
+        /// <summary>The distinct minutes in which a job is running.</summary>
         public static int[] Busy(List<int> starts, int length)
         {
             var (busy, minute) = (new List<int>(), -Hour);
@@ -135,7 +132,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
             foreach (var minute in busy) jobs[Hour + minute + delay] += count;
         }
 
-        /// <summary>The shortest delay of those with which a job meets the fewest others.</summary>
+        /// <summary>The shortest delay that minimizes the overlap with other jobs.</summary>
         public int Calmest(int[] busy, int room) => Enumerable.Range(0, room + 1).MinBy(delay => Met(busy, delay));
 
         private long Met(int[] busy, int delay)

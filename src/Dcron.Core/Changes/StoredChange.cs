@@ -21,7 +21,7 @@ internal sealed class StoredChange
 
     public ChangeHeader Header => summary.Header;
 
-    /// <summary>By the clock of the node that recorded it.</summary>
+    /// <summary>The time of the last step, by the clock of the node that recorded it.</summary>
     public DateTimeOffset LastStepAt { get; private set; }
 
     /// <summary>A withdrawn step keeps its place, so that a position stays valid from one page to the next.</summary>
@@ -29,7 +29,7 @@ internal sealed class StoredChange
 
     public int Bytes => 256 + stepBytes + (summary.Doing?.Bytes ?? 0) + (summary.Undoing?.Bytes ?? 0);
 
-    /// <summary>None of its commands changed anything, and it has no result to show.</summary>
+    /// <summary>Whether the change had no effect and has no result to show.</summary>
     public bool IsEmpty => liveSteps == 0 && summary is { Doing: null, IsTooLarge: false };
 
     public SavedChange Save() => new(summary, [.. steps], LastStepAt, reportedAt);
@@ -63,7 +63,7 @@ internal sealed class StoredChange
         if (step.State != StepState.Withdrawn) liveSteps++;
     }
 
-    // The data goes as soon as no undo can need it, because it may hold secrets.
+    // Drop the data as soon as no undo needs it, because it may contain secrets.
     private void Close(long id, StepState state)
     {
         if (!positions.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step) return;
@@ -73,7 +73,7 @@ internal sealed class StoredChange
         else summary = summary.IsPartlyReverted ? summary : summary with { IsPartlyReverted = true };
     }
 
-    // An undo of some of its steps would pass for an undo of all.
+    // Discard all steps, or a partial undo would look like a complete one.
     private void Discard()
     {
         Count();

@@ -12,12 +12,9 @@ public enum ChannelFieldKind
     Flag,
 }
 
-/// <summary>
-/// A field of a managed channel. A channel's values are a map from <see cref="Name"/> to text, with one line for each item of a list. What a value
-/// may be is decided by the reader of configuration files.
-/// </summary>
-/// <param name="Name">Its path in the API's document, which is also its stored name.</param>
-/// <param name="Types">The channel types that have it. Null: all.</param>
+/// <summary>A field of a managed channel. A channel's values map <see cref="Name"/> to text, with one line per list item. The configuration file reader validates them.</summary>
+/// <param name="Name">The field's path in the API document, which is also its stored name.</param>
+/// <param name="Types">The channel types that have the field, or null for all types.</param>
 public sealed record ChannelField(string Name, ChannelFieldKind Kind = ChannelFieldKind.Text, ImmutableArray<string>? Types = null, bool IsCredential = false)
 {
     private static readonly ImmutableArray<string> Web = ["slack", "teams", "webhook", "http"], Http = ["http"], Email = ["email"];
@@ -56,7 +53,7 @@ public sealed record ChannelField(string Name, ChannelFieldKind Kind = ChannelFi
     /// <summary>Its key in a configuration file.</summary>
     public string Key => JsonNamingPolicy.KebabCaseLower.ConvertName(Name);
 
-    /// <summary>By its name or its key.</summary>
+    /// <summary>Finds a field by its name or configuration key.</summary>
     public static ChannelField? Find(string name) => All.FirstOrDefault(field => field.Name == name || field.Key == name);
 
     public static ImmutableArray<string> Items(string value) => [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];

@@ -7,12 +7,12 @@ using Dcron.Core.Trust;
 namespace Dcron.Core.Channels;
 
 /// <summary>A key that encrypts the credentials of managed channels. It is kept in files on the nodes, and never in the store.</summary>
-/// <param name="Text">The content of its file.</param>
+/// <param name="Text">The content of the key file.</param>
 public sealed record ChannelKey(string Text)
 {
     public const int MinLength = 32, MaxLength = 1024;
 
-    // A changed store must not be able to attach credentials to another channel or mail server.
+    // The ciphertext is bound to these settings, so that tampering with the store cannot move credentials to another channel or mail server.
     private static readonly string[] Bound = ["type", "smtp.host", "smtp.port", "smtp.security"];
 
     public string Id => Convert.ToHexStringLower(HMACSHA256.HashData(Bytes, "id"u8))[..16];
@@ -21,7 +21,7 @@ public sealed record ChannelKey(string Text)
 
     public static ChannelKey Create() => new(RandomNumberGenerator.GetHexString(64, lowercase: true));
 
-    /// <summary>The channel with these credentials.</summary>
+    /// <summary>Returns the channel with these credentials encrypted.</summary>
     public ManagedChannel Seal(ManagedChannel channel, ImmutableSortedDictionary<string, string> credentials) => channel with
     {
         Credentials = [.. credentials.Keys],
@@ -29,7 +29,7 @@ public sealed record ChannelKey(string Text)
         Ciphertext = Convert.ToBase64String(Envelope.Seal(Bytes, PurposeOf(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))),
     };
 
-    /// <summary>The channel's credentials. Null: none of the keys decrypts them.</summary>
+    /// <summary>Decrypts the channel's credentials. Null if none of the keys works.</summary>
     public static ImmutableSortedDictionary<string, string>? Open(ManagedChannel channel, IEnumerable<ChannelKey> keys)
     {
         if (channel.KeyId.Length == 0) return ChannelField.NoValues;

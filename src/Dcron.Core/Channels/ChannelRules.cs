@@ -7,7 +7,7 @@ namespace Dcron.Core.Channels;
 /// <summary>The rules for changing managed channels.</summary>
 public static class ChannelRules
 {
-    // Together they keep all channels within one message, also in Base64.
+    // These limits keep all channels within one message, even after Base64 encoding.
     public const int MaxChannels = 200, MaxBytes = 8192;
 
     public const string NameRule = "1 to 64 letters, digits, '_' and '-'";
@@ -17,7 +17,7 @@ public static class ChannelRules
     public static bool IsName(string name) => name.Length is > 0 and <= 64 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
     /// <summary>The values of a channel after an update: the given ones, and the stored credentials that the update omits.</summary>
-    /// <param name="credentials">Those of <paramref name="stored"/>. Null: they cannot be decrypted.</param>
+    /// <param name="credentials">The credentials of <paramref name="stored"/>, or null if they cannot be decrypted.</param>
     /// <param name="given">An empty value removes a credential.</param>
     public static Values Merge(ManagedChannel? stored, Values? credentials, Values given, List<Problem> problems)
     {
@@ -39,7 +39,7 @@ public static class ChannelRules
         return after;
     }
 
-    /// <summary>The change for the audit log. It names credentials without their values.</summary>
+    /// <summary>Describes the change for the audit log, without credential values.</summary>
     public static string Describe(Values before, Values after) => string.Join("; ",
         from field in ChannelField.All
         let value = after.GetValueOrDefault(field.Name)

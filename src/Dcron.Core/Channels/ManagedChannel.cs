@@ -9,10 +9,10 @@ public sealed record ManagedChannel(string Name, ImmutableSortedDictionary<strin
     /// <summary>The names of the fields in <see cref="Ciphertext"/>.</summary>
     public ImmutableArray<string> Credentials { get; init; } = [];
 
-    /// <summary>Empty: it has no credentials.</summary>
+    /// <summary>Empty if the channel has no credentials.</summary>
     public string KeyId { get; init; } = "";
 
-    /// <summary>In Base64.</summary>
+    /// <summary>The encrypted credentials, in Base64.</summary>
     public string Ciphertext { get; init; } = "";
 
     /// <summary>The version of the channel list in which it was last changed.</summary>
@@ -25,7 +25,7 @@ public sealed record ManagedChannel(string Name, ImmutableSortedDictionary<strin
     public string Type => Settings.GetValueOrDefault("type", "");
 }
 
-/// <summary>A change of the managed channels in the journal, or all of them.</summary>
+/// <summary>A journal entry with a change to the managed channels, or with the complete list.</summary>
 public sealed record ChannelEntry(ImmutableArray<ManagedChannel> Saved, ImmutableArray<string> Deleted)
 {
     public bool IsEmpty => Saved.IsEmpty && Deleted.IsEmpty;
@@ -37,17 +37,17 @@ public sealed record ChannelEntry(ImmutableArray<ManagedChannel> Saved, Immutabl
 /// <summary>Client to scheduler; answered by a <see cref="ChannelAnswer"/>.</summary>
 public abstract record ChannelCommand
 {
-    /// <param name="Channel">With the revision that the change is based on, or 0 for a new channel.</param>
-    /// <param name="Keys">The key of its credentials, which the scheduler passes on to the other nodes.</param>
+    /// <param name="Channel">The channel, with the revision that the change is based on, or 0 if it is new.</param>
+    /// <param name="Keys">The encryption key for its credentials, which the scheduler forwards to the other nodes.</param>
     public sealed record Put(ManagedChannel Channel, ImmutableArray<ChannelKey> Keys) : ChannelCommand;
 
     public sealed record Delete(string Name) : ChannelCommand;
 
-    /// <summary>Adds the channels of a backup whose names are free.</summary>
+    /// <summary>Restores channels from a backup, skipping names that already exist.</summary>
     public sealed record Restore(ImmutableArray<ManagedChannel> Channels) : ChannelCommand;
 }
 
-/// <param name="Refusal">Empty: the command was accepted.</param>
+/// <param name="Refusal">Empty if the command was accepted.</param>
 public sealed record ChannelAnswer(bool Changed, string Refusal)
 {
     /// <summary>The nodes that did not confirm the change in time.</summary>
@@ -58,5 +58,5 @@ public sealed record ChannelAnswer(bool Changed, string Refusal)
 /// <param name="Recipient">Identifies the process that it was sent to.</param>
 public sealed record ChannelsUpdate(long Recipient, long Term, long Version, ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
 
-/// <param name="Keys">All that the node has. A new scheduler learns them this way.</param>
+/// <param name="Keys">All of the node's keys. A new scheduler learns the keys from this message.</param>
 public sealed record ChannelsConfirmed(long Recipient, long Version, ImmutableArray<ChannelKey> Keys);

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Connectors;
 
-/// <summary>One kind of <see cref="ConnectorWork"/>, and the fields that it has beside <c>headers</c> and <c>tls</c>.</summary>
-/// <param name="Schemes">Of its url; the first is that without TLS.</param>
+/// <summary>A kind of <see cref="ConnectorWork"/>, with its fields other than <c>headers</c> and <c>tls</c>.</summary>
+/// <param name="Schemes">The allowed URL schemes. The first is the one without TLS.</param>
 public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, ImmutableArray<ConnectorField> Fields)
 {
     public const string Grpc = "grpc", Nats = "nats", RabbitMq = "rabbitmq", Kafka = "kafka";
@@ -52,31 +52,28 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
     private static ConnectorField Word(string name, params ImmutableArray<string> words) => new(name) { Words = words, Default = words[0] };
 }
 
-/// <param name="Example">Those that have one are required.</param>
+/// <param name="Example">An example value. A field that has one is required.</param>
 public sealed record ConnectorField(string Name, string? Example = null)
 {
     public FieldType Type { get; init; }
 
     public string? Default { get; init; }
 
-    /// <summary>The bytes of a text, or the greatest number.</summary>
+    /// <summary>The maximum size of a text in bytes, or the maximum value of a number.</summary>
     public int Most { get; init; } = 255;
 
-    /// <summary>All that it may be; empty: any text.</summary>
+    /// <summary>Empty if any text is allowed.</summary>
     public ImmutableArray<string> Words { get; init; } = [];
 
-    /// <summary>It may be empty, and have several lines.</summary>
+    /// <summary>Whether the value may have several lines. It may then also be empty.</summary>
     public bool Content { get; init; }
 
-    /// <summary>It may be empty, but has one line.</summary>
+    /// <summary>Whether a single-line value may be empty.</summary>
     public bool Empty { get; init; }
 
     public bool Confidential { get; init; }
 
-    /// <summary>
-    /// The revision of its kind that introduced it: 1 is release 0.2.0, 2 is release 0.3.0. A node would ignore a field that it does not know, so
-    /// it must not run work of a later revision.
-    /// </summary>
+    /// <summary>The connector revision that introduced the field: 1 is release 0.2.0, and 2 is 0.3.0. A node would ignore unknown fields, so it must not run work of a later revision.</summary>
     public int Revision { get; init; } = 1;
 }
 

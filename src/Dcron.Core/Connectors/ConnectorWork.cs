@@ -4,13 +4,13 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Connectors;
 
-/// <summary>A gRPC call, or a message to a broker. Every node can read and check it; only one that has the connectors can run it.</summary>
+/// <summary>A gRPC call, or a message to a broker. Every node can validate it, but only a node with the connectors installed can run it.</summary>
 public sealed record ConnectorWork : WorkSpec
 {
-    /// <summary>What stands before a header's name in <see cref="Fields"/>.</summary>
+    /// <summary>The prefix of header names in <see cref="Fields"/>.</summary>
     public const string Header = "headers.";
 
-    /// <summary>It is stored and sent as foreign work whose executor begins so: nodes of earlier releases can read that, and keep it whole.</summary>
+    /// <summary>Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can read and preserve it.</summary>
     public const string ExecutorPrefix = "dcron-connector:";
 
     private const string Content = ":content";
@@ -19,7 +19,7 @@ public sealed record ConnectorWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public required string Connector { get; init; }
 
-    /// <summary>By their paths in the document, such as <c>tls.caFile</c>; without those that have their default.</summary>
+    /// <summary>Field values by document path, such as <c>tls.caFile</c>. Default values are omitted.</summary>
     [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
@@ -33,7 +33,7 @@ public sealed record ConnectorWork : WorkSpec
     // With the revision in the name, an older node keeps the work as foreign and fails it, instead of running it without the field.
     private string ExecutorName => ExecutorPrefix + Connector + (NewerFields is [var newest, ..] ? $"/{newest.Revision}" : "");
 
-    /// <summary>Null: it is not given, and has no default.</summary>
+    /// <summary>The field's value or default. Null if it has neither.</summary>
     public string? Text(string field) => Fields.GetValueOrDefault(field) ?? Rules.Field(field)?.Default;
 
     public bool Flag(string field) => Text(field) == "true";
@@ -46,7 +46,7 @@ public sealed record ConnectorWork : WorkSpec
     public IEnumerable<(string Name, string Value)> Headers() =>
         from one in Fields where IsHeader(one.Key) select (one.Key[Header.Length..], one.Value);
 
-    /// <summary>The fields that may name secrets, and whose values only editors see.</summary>
+    /// <summary>The fields that may refer to secrets. Only editors can see their values.</summary>
     public IEnumerable<KeyValuePair<string, string>> Confidential() => Fields.Where(one => IsHeader(one.Key) || Rules.Field(one.Key) is { Confidential: true });
 
     public ConnectorWork WithConfidential(Func<string, string> change) =>
@@ -55,15 +55,15 @@ public sealed record ConnectorWork : WorkSpec
     /// <summary>The given fields that name a file on the node: those whose names end in <c>File</c>.</summary>
     public IEnumerable<string> FileFields() => Fields.Keys.Where(field => !IsHeader(field) && field.EndsWith("File", StringComparison.Ordinal));
 
-    /// <summary>The text of the file that a field names; null: the field is not given. The node checks and reads it, so a connector opens no file.</summary>
+    /// <summary>The content of the file that a field names, or null if the field is not set. The node checks and reads the file, so connectors never open files.</summary>
     public string? FileContent(string field) => Fields.ContainsKey(field) ? Fields[field + Content] : null;
 
     public ConnectorWork WithFileContent(string field, string text) => this with { Fields = Fields.SetItem(field + Content, text) };
 
-    /// <summary>Those of its url, each with a port. What a node allows and what it connects to are both read here.</summary>
+    /// <summary>The servers in the URL, each with a port. Both the node's access check and the connection use this list.</summary>
     public IReadOnlyList<Uri> Servers() => ServerUrls.Parse(Text("url") ?? "");
 
-    /// <exception cref="ConnectorException">A secret that was put in is not base64.</exception>
+    /// <exception cref="ConnectorException">The body is not valid Base64 after secrets were substituted.</exception>
     public byte[] Body()
     {
         var body = Text("body") ?? "";
@@ -81,7 +81,7 @@ public sealed record ConnectorWork : WorkSpec
             + "upgrade it, and install the connectors",
     };
 
-    /// <summary>What <see cref="ToForeign"/> has made is taken back; other foreign work stays what it is.</summary>
+    /// <summary>Reverses <see cref="ToForeign"/>. Other foreign work is returned unchanged.</summary>
     public static WorkSpec From(ForeignWork work)
     {
         if (!work.Executor.StartsWith(ExecutorPrefix, StringComparison.Ordinal)) return work;

@@ -1,9 +1,9 @@
 namespace Dcron.Core.Connectors;
 
-/// <summary>The url of connector work: one address, or several with commas between them.</summary>
+/// <summary>Parses and validates the URL field of connector work, which is a comma-separated list of addresses.</summary>
 public static class ServerUrls
 {
-    /// <summary>Of the schemes that <see cref="Uri"/> does not know; null for others.</summary>
+    /// <summary>The default port of a scheme that <see cref="Uri"/> does not know. Null for other schemes.</summary>
     public static int? DefaultPort(string scheme) => scheme switch
     {
         "nats" or "tls" => 4222,
@@ -19,7 +19,7 @@ public static class ServerUrls
     internal static IReadOnlyList<Uri> Parse(string urls) =>
         [.. urls.Split(',').Select(text => new Uri(text)).Select(url => url.Port < 0 ? new UriBuilder(url) { Port = DefaultPort(url.Scheme) ?? 0 }.Uri : url)];
 
-    /// <summary>What is wrong with them, or null. It never quotes them, since a wrong one may hold a password.</summary>
+    /// <summary>Returns an error message, or null if the URLs are valid. It never quotes a URL, which may contain a password.</summary>
     internal static string? Wrong(string urls, ConnectorKind kind)
     {
         if (urls.Contains('@'))

@@ -3,10 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// A command as a crontab line holds it. The first <c>%</c> ends the command and begins its standard input, where each further one is a
-/// line break; <c>\%</c> is a percent sign. The input ends with a line break in any case.
-/// </summary>
+/// <summary>Encodes and decodes the command of a crontab line. The first <c>%</c> starts the standard input, each later one is a line break, and <c>\%</c> is a literal percent sign. The input always ends with a line break.</summary>
 internal static partial class CrontabCommand
 {
     /// <param name="unescapesBackslash">Two backslashes become one, as in Debian's cron. Imports keep both.</param>
@@ -26,7 +23,7 @@ internal static partial class CrontabCommand
         return (command.ToString(), null);
     }
 
-    /// <summary>Blanks at the end mean nothing to a shell, unless the first is escaped.</summary>
+    /// <summary>Removes trailing blanks, which a shell ignores unless the first one is escaped.</summary>
     public static string Trim(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
@@ -56,7 +53,7 @@ internal static partial class CrontabCommand
         return quote != '\0' || brackets > 0;
     }
 
-    /// <summary>Null for what a line cannot hold.</summary>
+    /// <summary>Null if a crontab line cannot represent the command and its input.</summary>
     public static string? Encode(string command, string? stdin)
     {
         var raw = Escape(command);
@@ -90,7 +87,7 @@ internal static partial class CrontabCommand
 
     private static string Escape(string text) => text.Replace("%", "\\%", StringComparison.Ordinal);
 
-    // %20 and the like.
+    // Matches URL escapes such as %20.
     [GeneratedRegex(@"\S%[0-9A-Fa-f]{2}", RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Escaped();
 }
