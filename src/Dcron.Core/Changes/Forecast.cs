@@ -49,10 +49,14 @@ public sealed class Forecast
         ];
     }
 
-    private bool IsTouched(JobId job) =>
-        before.Of(job) is not { } was || after.Of(job) is not { } will
-        || was.From != will.From || was.Nodes.Count != will.Nodes.Count || !was.Job.Applied.SequenceEqual(will.Job.Applied)
-        || !(ReferenceEquals(was.Job, will.Job) || was.Job.Equals(will.Job));
+    private bool IsTouched(JobId job)
+    {
+        if (before.Of(job) is not { } current || after.Of(job) is not { } proposed) return true;
+        if (current.From != proposed.From || current.Nodes.Count != proposed.Nodes.Count) return true;
+        if (!current.Job.Applied.SequenceEqual(proposed.Job.Applied)) return true;
+
+        return !ReferenceEquals(current.Job, proposed.Job) && !current.Job.Equals(proposed.Job);
+    }
 
     private void Compare(JobId job)
     {

@@ -102,12 +102,17 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
 
     internal static string HashOf(string document) => $"{StableHash.Of(document):x16}";
 
-    internal static Pause? ReadPause(JsonNode? pause) => pause is null ? null : new Pause(default, (string)pause["reason"]!)
+    internal static Pause? ReadPause(JsonNode? pause)
     {
-        By = (string)pause["by"]!,
-        Until = (long?)pause["until"] is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
-        ByAdministrator = (bool)pause["byAdministrator"]!,
-    };
+        if (pause is null) return null;
+
+        return new Pause(default, (string)pause["reason"]!)
+        {
+            By = (string)pause["by"]!,
+            Until = (long?)pause["until"] is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
+            ByAdministrator = (bool)pause["byAdministrator"]!,
+        };
+    }
 
     private static JsonObject? Write(Pause? pause) => pause is null ? null : new JsonObject
     {

@@ -74,12 +74,18 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
     private static int Room(int minute, int start, int takes) => Math.Clamp(Hour - Math.Min(takes, Hour / 2) - start, 0, Hour - 1 - minute);
 
     // Measured from the planned start, so it includes any wait for a slot. Backfills end days after their due time and are ignored.
-    private static TimeSpan? UsualLength(JobView job) => job.Last
-        .Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
-        .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.StartOf(last.Execution.Due) : last.Execution.Due))
-        .Where(length => length >= TimeSpan.Zero && length < Forecast.Span).Order().ToList() is { Count: > 0 } known
-        ? known[(known.Count - 1) / 2]
-        : null;
+    private static TimeSpan? UsualLength(JobView job)
+    {
+        var durations = job.Last
+            .Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
+            .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.StartOf(last.Execution.Due) : last.Execution.Due))
+            .Where(duration => duration >= TimeSpan.Zero && duration < Forecast.Span)
+            .Order()
+            .ToList();
+        if (durations.Count == 0) return null;
+
+        return durations[(durations.Count - 1) / 2];
+    }
 
     // Uses binary search because thousands of jobs may share the same ten thousand due times.
     private static IEnumerable<DateTimeOffset> OneAMinute(DateTimeOffset[] runs)

@@ -40,11 +40,21 @@ public static class ChannelRules
     }
 
     /// <summary>Describes the change for the audit log, without credential values.</summary>
-    public static string Describe(Values before, Values after) => string.Join("; ",
-        from field in ChannelField.All
-        let value = after.GetValueOrDefault(field.Name)
-        where value != before.GetValueOrDefault(field.Name)
-        select value is null ? $"{field.Name} removed" : field.IsCredential ? $"{field.Name} entered" : $"{field.Name} = {value.Replace("\n", ", ")}");
+    public static string Describe(Values before, Values after)
+    {
+        var changes = new List<string>();
+        foreach (var field in ChannelField.All)
+        {
+            var value = after.GetValueOrDefault(field.Name);
+            if (value == before.GetValueOrDefault(field.Name)) continue;
+
+            if (value is null) changes.Add($"{field.Name} removed");
+            else if (field.IsCredential) changes.Add($"{field.Name} entered");
+            else changes.Add($"{field.Name} = {value.Replace("\n", ", ")}");
+        }
+
+        return string.Join("; ", changes);
+    }
 
     /// <param name="version">The version that the list has after the change.</param>
     /// <returns>The entry is empty if nothing changes. The refusal is empty if the command is accepted.</returns>
