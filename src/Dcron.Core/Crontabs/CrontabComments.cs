@@ -4,8 +4,8 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>Reads the comments above the next line of a crontab. cron ignores comments, so a mistake in one never stops a watched line.</summary>
-/// <param name="file">Null: the crontab is imported, and an invalid directive is an error.</param>
-/// <param name="note">Gets the number of the line, which may be an earlier one.</param>
+/// <param name="file">Null for an import, where an invalid directive is an error.</param>
+/// <param name="note">Receives each warning or error with its line number, which may be that of an earlier line.</param>
 internal sealed partial class CrontabComments(WatchedFile? file, Action<int, CrontabSeverity, string> note)
 {
     private const string Ansible = "#Ansible:";
@@ -14,10 +14,10 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     private string? ansibleName;
     private int number;
 
-    // The last directive that no line has taken yet.
+    // The line of the last directive that has not been applied to a job yet.
     private int? pendingLine;
 
-    // A commented-out line that took directives, while only comments follow it.
+    // A commented-out job that consumed directives. Set only while comments directly follow it.
     private int? disabledLine;
 
     public static bool HasDirective(string command) => Directive().IsMatch(command);
@@ -35,7 +35,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         else if (mark is { Success: true, Index: 0 })
         {
             (pendingLine, disabledLine) = (line, null);
-            // An import has always ignored other spellings. Reading a name from them now would import the line a second time.
+            // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a second time.
             if (file is null && !ExactDirective().IsMatch(comment)) Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
             else Apply(comment[mark.Length..]);
         }
@@ -51,7 +51,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
     }
 
-    /// <summary>What applies to the job on this line.</summary>
+    /// <summary>Returns and clears the directives and name that apply to the job on this line.</summary>
     public (CrontabDirectives Directives, string? Name) Take(int line)
     {
         if (disabledLine is { } disabled && line == number + 1)
@@ -100,13 +100,13 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         ReportUnknown(unknown);
     }
 
-    // As in "runs once" or "once a day".
+    // Whether "once" is part of a phrase such as "runs once" or "once a day".
     private static bool IsProse(List<string> unknownBefore, string? next) =>
         unknownBefore.Exists(word => !word.Contains('=')) || next is "a" or "an" or "per" or "each" or "every" or "daily" or "weekly" or "monthly";
 
     private void ReportUnknown(List<string> unknown)
     {
-        // Running on every node is the more harmful reading of a typo.
+        // Treat a likely typo as "once", because running on every node would do more harm.
         if (unknown is [var only] && only != CrontabDirectives.Once && ResemblesOnce(only))
         {
             directives = directives with { IsOnce = true };
@@ -138,7 +138,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
 
     private void Warn(string message) => note(number, CrontabSeverity.Warning, message);
 
-    // Also "# Dcron: once" and "# dcron once", which would otherwise be comments that nobody reports.
+    // Also matches "# Dcron: once" and "# dcron once", which would otherwise be ignored silently.
     [GeneratedRegex(
         @"#\s*dcron(\s*:|\s+(?=once\s*($|[,;#])|(once\s+)?[a-z]+=))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Directive();

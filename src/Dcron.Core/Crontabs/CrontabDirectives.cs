@@ -7,7 +7,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>What the <c># dcron:</c> comments above a line set.</summary>
+/// <summary>The settings from the <c># dcron:</c> comments above a line.</summary>
 internal sealed partial record CrontabDirectives
 {
     public const string Once = "once";
@@ -40,8 +40,8 @@ internal sealed partial record CrontabDirectives
 
     public static bool NeedsValue(string word) => word is "name" or "timeout" or "retries" or "overlap" or "label" or "success";
 
-    /// <summary>Null: the directive is unknown, or has an invalid value.</summary>
-    /// <param name="wrong">Why the value is invalid; null: it is valid, or the directive is unknown.</param>
+    /// <summary>Applies one directive. Returns null if it is unknown or has an invalid value.</summary>
+    /// <param name="wrong">Why the value is invalid. Null if it is valid or the directive is unknown.</param>
     public CrontabDirectives? With(string directive, out string? wrong)
     {
         (var result, wrong) = directive.Split('=', 2) switch

@@ -15,7 +15,7 @@ internal sealed class CrontabDocumentCheck
     private ImmutableSortedDictionary<string, string> checkedVariables = ImmutableSortedDictionary<string, string>.Empty;
     private bool hasFound;
 
-    /// <summary>Null: the job is valid, or an earlier one has been reported.</summary>
+    /// <summary>Null if the job is valid, or if an earlier job has already been reported.</summary>
     public Problem? FirstProblem(JobDefinition job)
     {
         if (hasFound || job.Work is not ShellWork work) return null;

@@ -3,10 +3,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>A line of a crontab that runs something, taken apart but not yet understood.</summary>
-/// <param name="Schedule">As written, with single spaces.</param>
-/// <param name="Fields">The five of a cron line; null where the schedule is a word.</param>
-/// <param name="Command">With its percent signs, without flags.</param>
+/// <summary>A job line of a crontab, split into parts that are not interpreted yet.</summary>
+/// <param name="Schedule">The schedule as written, with single spaces.</param>
+/// <param name="Fields">The five time fields, or null for a macro such as <c>@daily</c>.</param>
+/// <param name="Command">The command without flags, and with its percent signs not yet decoded.</param>
 internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, string? User, string Command)
 {
     private static readonly string[] WithArgument = [EverySchedule.Word, OnceSchedule.Word];
@@ -16,8 +16,8 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     /// <summary>Everything after the schedule, as written: user, flags and command.</summary>
     public string AfterSchedule { get; private init; } = "";
 
-    /// <summary>Null, with a note, when the line does not hold a schedule, a user where one is due, and a command.</summary>
-    /// <param name="told">Somebody said that the crontab has this format; else the lines did.</param>
+    /// <summary>Parses a line. Reports an error and returns null if it lacks a schedule, a command or a required user.</summary>
+    /// <param name="told">Whether the format was specified rather than detected.</param>
     public static CrontabEntry? Read(string line, CrontabFormat format, bool told, Action<CrontabSeverity, string> note)
     {
         var rest = line;
@@ -70,7 +70,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         return new CrontabEntry(CrontabTimes.Words.GetValueOrDefault(written, written), fields, user, rest) { Flags = flags, AfterSchedule = afterSchedule };
     }
 
-    /// <summary>What follows the schedule of a line; null where nothing does.</summary>
+    /// <summary>The text after a line's schedule, or null if there is none.</summary>
     public static string? CommandOf(string line)
     {
         var rest = IsUnlogged(line) ? line[1..] : line;
@@ -120,7 +120,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         return schedule;
     }
 
-    // The date tells the start of '@every 2w from DATE' from a command or user named 'from'.
+    // The date distinguishes '@every 2w from DATE' from a command or user named 'from'.
     [GeneratedRegex(@"^from[ \t]+[0-9]{4}-[^ \t]*([ \t]+[0-9]{2}:[^ \t]*)?[ \t]*", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex StartDate();
 
@@ -129,7 +129,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var system = format == CrontabFormat.System;
         if (schedule.Count == 5 && CrontabMistakes.OfExtraFields(schedule, rest) is { } extra)
         {
-            // Elsewhere, cron takes the further fields for the command.
+            // In a user crontab, cron treats the extra fields as part of the command.
             note(system ? CrontabSeverity.Error : CrontabSeverity.Warning, extra);
             if (system) return null;
         }
@@ -168,7 +168,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             note(CrontabSeverity.Warning, $"'{Take(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it");
     }
 
-    // BSD: user, user:group, user/class.
+    // BSD allows user, user:group and user/class.
     private static string UserOf(string word, Action<CrontabSeverity, string> note)
     {
         var end = word.IndexOfAny([':', '/']);
@@ -179,7 +179,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
 
     private static bool IsAnacron(string line) => Anacron().Match(line) is { Success: true } shape && !TimeField().IsMatch(shape.Groups["name"].Value);
 
-    // Anything else is prose.
+    // A line that starts with anything else is treated as prose.
     [GeneratedRegex(@"^([0-9*?~@]|[Hh]([/(]|$))", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex BeginsSchedule();
 
@@ -195,7 +195,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Anacron();
 
-    // What could be the day of month in a cron line of ours.
+    // Dcron's day-of-month extensions, which could be mistaken for an anacron job name.
     [GeneratedRegex(@"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex TimeField();
 

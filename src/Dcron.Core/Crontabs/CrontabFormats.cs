@@ -2,29 +2,29 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Finds out which format a crontab has, from the words that follow its schedules.</summary>
+/// <summary>Detects a crontab's format from the words that follow its schedules.</summary>
 internal static partial class CrontabFormats
 {
-    /// <summary>What the words after a schedule can be.</summary>
+    /// <summary>Classifies the words after a schedule.</summary>
     private enum Says
     {
-        /// <summary>A command with arguments most likely, though the first word could be an account.</summary>
+        /// <summary>Weak evidence: probably a command with arguments, but the first word could be a user.</summary>
         Little = 0,
         Command = 1,
         Account = 2,
 
-        /// <summary>An account and its command as well as a command with an argument.</summary>
+        /// <summary>Ambiguous: a user and a command, or a command with an argument.</summary>
         Either = 3,
     }
 
-    /// <summary>Accounts that systems come with and that no common command is named after.</summary>
+    /// <summary>Standard system accounts that do not share a name with a common command.</summary>
     private static readonly HashSet<string> Accounts =
     [
         "root", "daemon", "nobody", "www-data", "www", "apache", "httpd", "nginx", "postgres", "bin", "sys", "adm", "lp", "uucp", "irc", "gnats", "debian-exim", "exim",
         "smmsp", "amavis", "clamav", "munin", "nagios", "icinga", "zabbix", "tomcat", "jenkins", "gitlab", "mailman", "vmail", "dovecot", "logcheck", "ubuntu", "ec2-user", "centos", "vagrant",
     ];
 
-    /// <summary>Those of them that show a user column even before a flag. Others are also daemons with such options: <c>nginx -s reload</c>.</summary>
+    /// <summary>Accounts that indicate a user column even before a flag. Others may be daemons with options, as in <c>nginx -s reload</c>.</summary>
     private static readonly HashSet<string> AccountsBeforeFlags = ["root", "nobody", "www-data", "www", "ubuntu", "ec2-user", "centos"];
 
     private static readonly HashSet<string> Programs =
@@ -37,7 +37,7 @@ internal static partial class CrontabFormats
         "chmod", "df", "du", "ps", "aws", "rclone", "restic", "borg", "duplicity", "logrotate", "updatedb", "freshclam", "openssl", "jq", "screen", "tmux", "notify-send", "wp", "drush",
     ];
 
-    /// <param name="readsFlags">False: as release 0.2.0 decided, which took <c>root -n command</c> for a command.</param>
+    /// <param name="readsFlags">False to detect the format like release 0.2.0, which read <c>root -n command</c> as a command.</param>
     public static CrontabFormat Of(IEnumerable<string> lines, bool readsFlags = true)
     {
         var count = new int[4];
@@ -54,9 +54,9 @@ internal static partial class CrontabFormats
         return headed ?? (either > 0 ? CrontabFormat.Unclear : CrontabFormat.User);
     }
 
-    /// <summary>What speaks against reading a line in this format; null: nothing does.</summary>
-    /// <param name="rest">All that follows the schedule, of two words at least.</param>
-    /// <param name="told">Somebody said that it is this format. Else it follows from the other lines, and what contradicts them is an error.</param>
+    /// <summary>A warning or error if the line does not fit the format. Null if it fits.</summary>
+    /// <param name="rest">The text after the schedule, at least two words.</param>
+    /// <param name="told">Whether the format was specified. If it was detected from the other lines, a mismatch is an error.</param>
     public static (CrontabSeverity Severity, string Message)? Doubt(string rest, CrontabFormat format, bool told)
     {
         var says = IsAccountWithFlags(rest) ? Says.Account : Of(rest);
@@ -88,7 +88,7 @@ internal static partial class CrontabFormats
     private static bool IsAccountWithFlags(string rest) =>
         AccountsBeforeFlags.Contains(CrontabEntry.Take(ref rest).Split(':')[0]) && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None && rest.Length > 0;
 
-    // What follows six time fields still tells whether the line names an account.
+    // The text after a sixth time field still shows whether the line names a user.
     private static string PastSixthField(string rest)
     {
         var after = rest;
@@ -111,7 +111,7 @@ internal static partial class CrontabFormats
 
     private static bool BeginsCommand(string word) => word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStart().IsMatch(word);
 
-    // "m h dom mon dow user command" of Debian's /etc/crontab and cron's own page, "* * * * * user-name command" of others.
+    // Debian's header is "m h dom mon dow user command". Other systems use "* * * * * user-name command".
     private static CrontabFormat? Heading(string comment) =>
         Columns().Match(comment) is { Success: true } columns ? columns.Groups["user"].Success ? CrontabFormat.System : CrontabFormat.User : null;
 
@@ -120,12 +120,12 @@ internal static partial class CrontabFormats
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex Columns();
 
-    // Also with a domain, and BSD's user:group and user/class.
+    // Also matches a user with a domain, and BSD's user:group and user/class.
     [GeneratedRegex(
         @"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex AccountShape();
 
-    // Interpreters with any version, and files named as scripts.
+    // Matches interpreters of any version, and file names with a script extension.
     [GeneratedRegex(
         @"^(php|python|perl|ruby|node|lua|Rscript)[0-9.]*$|\.(sh|bash|py|pl|rb|php|js|jar|R)$",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]

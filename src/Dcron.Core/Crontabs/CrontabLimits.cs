@@ -6,21 +6,21 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>What of a job a crontab cannot express.</summary>
+/// <summary>Finds the parts of a job that a crontab cannot express.</summary>
 internal static class CrontabLimits
 {
-    /// <summary>Members of a job's document that its lines say, or of which only a part is left out.</summary>
+    /// <summary>The job document fields that a crontab can express, at least in part.</summary>
     private static readonly string[] Said = ["name", "schedule", "timezone", "owner", "work"];
     private static readonly string[] SaidOfWork = ["kind", "command", "arguments", "shell", "workingDirectory", "environment", "user", "stdin"];
 
-    /// <summary>The words every cron knows.</summary>
+    /// <summary>The macros that every cron supports.</summary>
     private static readonly string[] Words = ["@reboot", "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
 
-    /// <summary>The time fields or the word of a line; null where no line says this.</summary>
+    /// <summary>The schedule as time fields or a macro. Null if a crontab cannot express it.</summary>
     public static string? ScheduleOf(Schedule schedule) =>
         Words.Contains(schedule.Text) ? schedule.Text : CrontabTimes.Standard(schedule.Text) is { } fields ? string.Join(' ', fields) : null;
 
-    /// <summary>Why the job cannot be a line at all; null: it can.</summary>
+    /// <summary>Why the job cannot be exported as a line, or null if it can.</summary>
     public static string? Prevents(JobDefinition job, bool system)
     {
         if (job.Work is not ShellWork work) return $"a crontab can only run commands, and the job type is {job.Work.Kind}";
@@ -40,11 +40,11 @@ internal static class CrontabLimits
         return other is null ? null : $"{other} has a special meaning in a crontab";
     }
 
-    /// <summary>Whether the job was read by a viewer or an operator, who get masks for its environment and its input.</summary>
+    /// <summary>Whether the job's environment or standard input is masked, as it is for viewers and operators.</summary>
     public static bool HasMaskedValues(JobDefinition job) =>
         job.Work is ShellWork work && (work.Stdin == SecretNames.Mask || work.Environment.ContainsValue(SecretNames.Mask));
 
-    /// <summary>What the line, once it is there, does not say.</summary>
+    /// <summary>Warnings about the settings that the exported line loses or changes.</summary>
     public static IEnumerable<string> LeavesOut(JobDefinition job, bool system)
     {
         var work = (ShellWork)job.Work;

@@ -5,10 +5,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Decides what an import stores for a line. This is a three-way merge: what the crontab sets wins, what it set at the previous import and no
-/// longer sets is reset, and everything else stays as it is in the existing job.
-/// </summary>
+/// <summary>Decides what an import stores for a line, by a three-way merge. Fields that the crontab sets win, fields that only the previous import set are reset, and all others keep their existing values.</summary>
 public static class CrontabMerge
 {
     private const string VariableField = "work.environment.";
@@ -19,8 +16,8 @@ public static class CrontabMerge
     private const string AttemptsField = "retry.attempts";
 
     /// <param name="line">Labels in its definition are added to the job's. Target tags, if it has any, replace the job's.</param>
-    /// <param name="existing">The job of that name, with unmasked values; null: there is none.</param>
-    /// <param name="source">The source to record; null: the job keeps the one that it has, if any.</param>
+    /// <param name="existing">The job with the same name and unmasked values, or null if there is none.</param>
+    /// <param name="source">The source to record, or null to keep the job's current source.</param>
     public static JobDefinition Apply(CrontabJob line, JobDefinition? existing, string? source = null)
     {
         var imported = line.Definition;

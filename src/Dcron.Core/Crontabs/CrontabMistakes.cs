@@ -3,10 +3,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Finds lines that cron runs, but not as they appear to be meant. The watcher, the <c>crontab</c> command and the import share these
-/// warnings. None quotes a value or a command, because viewers see them.
-/// </summary>
+/// <summary>Finds lines that cron accepts but probably runs differently than intended. The watcher, the <c>crontab</c> command and the import share these warnings. Viewers see them, so they never quote a value or a command.</summary>
 internal static partial class CrontabMistakes
 {
     public static IEnumerable<string> OfVariable(string name, string value)
@@ -16,8 +13,8 @@ internal static partial class CrontabMistakes
             yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
     }
 
-    /// <param name="raw">With its percent signs.</param>
-    /// <param name="shell">Null: the default.</param>
+    /// <param name="raw">The command with its percent signs not yet decoded.</param>
+    /// <param name="shell">Null for the default shell.</param>
     public static IEnumerable<string> OfCommand(string raw, string? shell)
     {
         var command = CrontabCommand.Decode(raw).Command;
@@ -28,8 +25,8 @@ internal static partial class CrontabMistakes
             yield return "'&>' needs bash: /bin/sh may run the command in the background and lose its exit code; write '> FILE 2>&1', or set SHELL=/bin/bash";
     }
 
-    /// <summary>Recognizes the six or seven time fields of other schedulers, and gives the five that cron needs. Null: there are five.</summary>
-    /// <param name="rest">What follows the first five.</param>
+    /// <summary>Detects the six or seven time fields of other schedulers and suggests a cron equivalent. Null if there are only five.</summary>
+    /// <param name="rest">The text after the first five fields.</param>
     public static string? OfExtraFields(IReadOnlyList<string> five, string rest)
     {
         var sixth = CrontabEntry.Take(ref rest);
@@ -41,7 +38,7 @@ internal static partial class CrontabMistakes
         return $"a crontab line has five time fields, but this one seems to have {(hasSeven ? "seven" : "six")}; {Translate(fields)}";
     }
 
-    // Dropping the first field is wrong for AWS, whose last is the year, and for Quartz's numbers of weekdays.
+    // Just dropping the first field would be wrong for AWS, whose last field is the year, and for Quartz's weekday numbers.
     private static string Translate(string[] fields)
     {
         if (fields.Any(field => field is [',', ..] or [.., ','])) return "remove the space beside the comma";
@@ -65,7 +62,7 @@ internal static partial class CrontabMistakes
         };
     }
 
-    // At the start of the value or of a path in it. Elsewhere, the sign is more likely part of a password.
+    // Matches '$' only at the start of the value or of a path in it. Elsewhere it is more likely part of a password.
     [GeneratedRegex(@"(^|[:/=\s])\$(?!\{secret:)[{(]?[A-Za-z_]", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Expansion();
 

@@ -1,17 +1,13 @@
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Names for jobs that come from lines without one. The same line has the same name in every file, wherever it stands and whatever the
-/// variables above it say, so that importing an edited file again updates its jobs. These names must never change: where a better one
-/// was introduced, an existing job keeps the earlier one.
-/// </summary>
+/// <summary>Derives job names for unnamed lines. A name does not depend on the file, position or variables, so re-importing an edited file updates its jobs. Names must never change: an existing job keeps its name even if the naming scheme improves.</summary>
 internal static class CrontabNames
 {
     public const int MaxPrefix = 64;
 
     private const int MaxSlug = 40;
 
-    // They begin many commands and say nothing about them.
+    // These words start many commands without identifying them.
     private static readonly HashSet<string> ShellWords =
         ["if", "while", "cd", "test", "[", "[[", "command", "export", "set", "ulimit", "umask", "sleep", "true", ":"];
 
@@ -25,7 +21,7 @@ internal static class CrontabNames
         return ($"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.OfCommand(command) : slug)}-{hash:x8}", $"{prefix}{slug}-{hash:x8}");
     }
 
-    /// <summary>The name of the first program of a command, as part of a job's name.</summary>
+    /// <summary>The name of a command's first program, for use in a job name.</summary>
     internal static string Slug(string command)
     {
         var program = command.Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries)
@@ -42,7 +38,7 @@ internal static class CrontabNames
         return slug.Length == 0 ? "job" : slug;
     }
 
-    // Of "SERVICE_MODE=1 /sbin/e2scrub_all -A": e2scrub_all. Empty when the part only prepares what follows.
+    // Returns "e2scrub_all" for "SERVICE_MODE=1 /sbin/e2scrub_all -A". Empty for a setup command such as cd.
     private static string Program(string part)
     {
         foreach (var word in part.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(word => word.Trim('"', '\'', '(', ')')))

@@ -7,16 +7,13 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Reads crontabs as Debian's cron does, with what cronie, SUSE and BSD add to them. Reading the same text again gives the same jobs.
-/// What cannot be carried over has a note.
-/// </summary>
+/// <summary>Reads crontabs like Debian's cron, with the extensions of cronie, SUSE and BSD. The same text always gives the same jobs. Anything that cannot be imported gets a note.</summary>
 public static class CrontabReader
 {
     /// <summary>Why a file that fails <see cref="IsCronFileName"/> does not run.</summary>
     public const string IgnoredName = "cron reads only files whose names consist of letters, digits, '_' and '-'";
 
-    /// <exception cref="ArgumentException">The prefix or the zone of the options cannot be used.</exception>
+    /// <exception cref="ArgumentException">The prefix or time zone in the options is invalid.</exception>
     public static Crontab Read(string text, CrontabOptions options)
     {
         CheckOptions(options);
@@ -30,12 +27,12 @@ public static class CrontabReader
     }
 
     /// <summary>Reads a watched crontab. It takes bytes, because cron accepts comments in any encoding.</summary>
-    /// <param name="memory">From the previous reading of this file.</param>
+    /// <param name="memory">The state from the previous read of this file.</param>
     /// <param name="accountExists">Called for the users of a system crontab.</param>
     public static WatchedReading ReadWatched(ReadOnlySpan<byte> content, WatchedFile file, WatchedMemory memory, Func<string, bool> accountExists) =>
         new WatchedPass(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
 
-    /// <summary>What a node would report about this crontab. An error that cron knows starts with cron's words, up to the first colon.</summary>
+    /// <summary>The notes that a node would report for this crontab. Errors that cron also reports use its wording up to the first colon.</summary>
     /// <param name="isStandalone">As in <see cref="WatchedFile.IsStandalone"/>.</param>
     public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots, bool isSystem = false, bool isStandalone = false)
     {
@@ -78,7 +75,7 @@ public static class CrontabReader
     }
 }
 
-/// <summary>One reading of one crontab: what the lines so far have set and made.</summary>
+/// <summary>The state of one crontab import: the variables, jobs and notes so far.</summary>
 /// <param name="isSystemByFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
 internal sealed class CrontabReading(string[] lines, CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
 {
@@ -90,7 +87,7 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
     private readonly CrontabDocumentCheck documents = new();
     private bool written;
 
-    // UTC is what a job without a zone has. The writer leaves it out.
+    // Null means UTC, which is the default for jobs and is omitted from exports.
     private string? TimeZone => (options.TimeZone ?? (written ? null : options.MachineZone)) is { } zone and not "UTC" ? zone : null;
 
     // "once" needs no handling: every imported job runs on one node.
@@ -159,7 +156,7 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
         return name == former || options.Exists?.Invoke(JobId.Of(unused)) == true ? (unused, unused) : (Unused(name + unused[former.Length..]), unused);
     }
 
-    // Names must never change. Release 0.2.0 knew no flags: it took them for part of the command, and so too a user name before them.
+    // Names must stay stable. Release 0.2.0 treated flags, and a user name before them, as part of the command.
     private (string Name, string Former) NameOf(CrontabEntry entry)
     {
         var wasOneCommand = entry.Flags != CrontabFlags.None || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
@@ -201,7 +198,7 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
         };
     }
 
-    // The same line a second time is another job, as it is for cron.
+    // A duplicate line is a separate job, as in cron.
     private string Unused(string name)
     {
         if (!names.Contains(name)) return name;

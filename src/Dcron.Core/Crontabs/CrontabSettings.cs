@@ -15,7 +15,7 @@ public sealed record CrontabSettings
 
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
-    /// <summary>The machine's own cron, if no flavor was chosen and it is not Debian's.</summary>
+    /// <summary>The detected flavor of the machine's cron, if none is configured and it is not Debian's.</summary>
     public CronFlavor? SuggestedFlavor { get; init; }
 
     public string Group { get; init; } = "";

@@ -3,13 +3,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// What cron gives the command of a line beside its plain variables: those that steer cron itself, and its account's home as the folder.
-/// Jobs that no crontab made are often without; a comment before their line says so.
-/// </summary>
+/// <summary>The environment that cron gives a command besides ordinary variables: the control variables MAILTO, CRON_TZ and SHELL, and the user's home as working directory. Jobs that were not imported often lack it, so an export marks them with <see cref="Bare"/>.</summary>
 public static class CrontabSurroundings
 {
-    /// <summary>The comment <c># dcron: bare</c>: the command of the next line gets none of it.</summary>
+    /// <summary>The directive <c># dcron: bare</c>, which runs the next line without this environment.</summary>
     public const string Bare = "bare";
 
     public const string Mail = "MAILTO";
@@ -23,11 +20,11 @@ public static class CrontabSurroundings
         text is [var first, ..] && (char.IsAsciiLetterOrDigit(first) || first == '_')
         && text.All(c => char.IsAsciiLetterOrDigit(c) || "_@!%.+=:/-".Contains(c));
 
-    /// <summary>The folder of a command, as a job's document has it.</summary>
-    /// <param name="home">The variable HOME, where the crontab sets it.</param>
+    /// <summary>The command's working directory, as written in a job document.</summary>
+    /// <param name="home">The value of HOME, if the crontab sets it.</param>
     public static string? FolderOf(string? home, string? user) => home ?? (user is null ? ShellWork.HomeFolder : null);
 
-    /// <summary>The lines of a crontab that steer cron as the job wants it.</summary>
+    /// <summary>The control variables that express the job's owner, time zone and shell.</summary>
     public static Dictionary<string, string> SteeringOf(JobDefinition job)
     {
         var steering = new Dictionary<string, string>();

@@ -8,7 +8,7 @@ namespace Dcron.Core.Crontabs;
 internal static partial class CrontabTimes
 {
     /// <summary>Like <see cref="Translate"/>. A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes the line.</summary>
-    /// <param name="isStrict">False: no cron has read this file, so <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c> have Dcron's meaning.</param>
+    /// <param name="isStrict">False if no cron has read this file, so that <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c> have Dcron's meaning.</param>
     public static string? TranslateWatched(string[] fields, JobId job, bool isStrict, Action<CrontabSeverity, string> notes, Action<string>? hints = null)
     {
         var plain = new string[5];
@@ -26,7 +26,7 @@ internal static partial class CrontabTimes
         }
 
         if (plain[2].Length > 0 && plain[3].Length > 0 && !Exists(plain[2], plain[3])) plain[2] = "";
-        // If either day field may match, an empty one leaves the decision to the other.
+        // When both day fields are restricted, either may match. If one matches nothing, only the other applies.
         if (fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?') && (plain[2].Length == 0) != (plain[4].Length == 0))
             plain[plain[2].Length == 0 ? 2 : 4] = "*";
         return plain.Contains("") ? ManualSchedule.Word : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
@@ -39,7 +39,7 @@ internal static partial class CrontabTimes
         return !field.Contains(UnionSchedule.Separator) && ScheduleParser.TryParse(Translate(alone, job, (_, _) => { }), null, job, out _, out _);
     }
 
-    /// <summary>The field without what cron ignores in it. Empty: it matches nothing. Null: cron rejects it.</summary>
+    /// <summary>Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects it.</summary>
     private static string? AsCronReads(string field, int index, Action<CrontabSeverity, string> notes)
     {
         var (name, low, high) = Fields[index];

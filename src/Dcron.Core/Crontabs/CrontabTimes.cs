@@ -4,7 +4,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>The five time fields of a crontab line as a schedule's text, where the two differ.</summary>
+/// <summary>Translates between the five time fields of a crontab line and Dcron's schedule syntax.</summary>
 internal static partial class CrontabTimes
 {
     private static readonly (string Name, int Low, int High)[] Fields =
@@ -13,15 +13,12 @@ internal static partial class CrontabTimes
     private static readonly string[] Months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
     private static readonly string[] Days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
-    /// <summary>Words of other crons for what Dcron calls by another name.</summary>
+    /// <summary>Maps the macros of other crons to their Dcron equivalents.</summary>
     public static readonly Dictionary<string, string> Words = new() { ["@every_minute"] = "@minutely", ["@every_second"] = "* * * * * *" };
 
-    /// <summary>
-    /// Cron runs a line when the day of month <em>or</em> the day of week matches, if neither field begins with a star. Dcron wants both
-    /// to match, so such a line becomes two schedules joined by <c>|</c>.
-    /// </summary>
-    /// <param name="job">Where a random range stands, its name decides which value is taken.</param>
-    /// <param name="notes">What differs from cron; with an error among them the answer is null.</param>
+    /// <summary>If neither day field starts with a star, cron runs a line when <em>either</em> matches. Dcron requires both to match, so such a line becomes two schedules joined by <c>|</c>.</summary>
+    /// <param name="job">The job's name, which determines the value of a random range.</param>
+    /// <param name="notes">Receives the differences from cron. After an error, the method returns null.</param>
     public static string? Translate(string[] fields, JobId job, Action<CrontabSeverity, string> notes)
     {
         var translated = new string[5];
@@ -47,14 +44,14 @@ internal static partial class CrontabTimes
         return $"{translated[0]} {translated[1]} * {translated[3]} {translated[4]}";
     }
 
-    /// <summary>The fields that say this schedule in a crontab every cron reads; null where there are none.</summary>
+    /// <summary>The schedule as five fields that every cron accepts, or null if there is no equivalent.</summary>
     public static string[]? Standard(string text)
     {
         var parts = text.Split(UnionSchedule.Separator, StringSplitOptions.TrimEntries);
         var first = parts[0].Split(' ');
         if (parts.Length > 2 || first.Length != 5) return null;
 
-        // Both halves of a line that restricts both kinds of day.
+        // Rejoin the two halves of a line that restricts both day fields.
         var fields = parts.Length == 1 ? first : [.. first[..4], parts[1].Split(' ')[^1]];
         var same = fields.All(each => Plain().IsMatch(each)) && Translate(fields, default, (_, _) => { }) == text;
         return same ? fields : null;
@@ -92,14 +89,14 @@ internal static partial class CrontabTimes
             return null;
         }
 
-        // Cron allows a step beyond the range, and then only its start is left.
+        // Cron allows a step larger than the range, which then matches only its first value.
         var beyond = !int.TryParse(shape.Groups["step"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var step) || step > high;
         if (!beyond || from > to) return item;
         notes(CrontabSeverity.Warning, $"the step of '{item}' exceeds the {name} range, so it matches only {from}");
         return from.Value.ToString(CultureInfo.InvariantCulture);
     }
 
-    // Cron takes another value each time it reads the file; here it is fixed, by the job's name.
+    // Cron picks a new value whenever it reads the file. Dcron derives a fixed one from the job's name.
     private static string? Pick(string item, Match random, int index, JobId job, Action<CrontabSeverity, string> notes)
     {
         var (name, low, high) = Fields[index];
@@ -139,7 +136,7 @@ internal static partial class CrontabTimes
     private const string PlainValue = "([0-9]+|[A-Za-z]{3})";
     private const string PlainItem = @"((\*|" + PlainValue + "-" + PlainValue + ")(/[0-9]+)?|" + PlainValue + ")";
 
-    // Numbers, names of three letters, ranges, steps after a star or a range: no H, L, W, # and the like.
+    // Matches numbers, three-letter names, ranges, and steps after a star or range. Extensions such as H, L, W and # do not match.
     [GeneratedRegex("^" + PlainItem + "(," + PlainItem + ")*$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
     private static partial Regex Plain();
 }

@@ -6,13 +6,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>The <c>NAME=value</c> lines above a line of a crontab, and what they mean for its job.</summary>
+/// <summary>Tracks a crontab's <c>NAME=value</c> lines and the job settings that they imply.</summary>
 internal sealed partial class CrontabVariables
 {
     private const string Mail = CrontabSurroundings.Mail;
     private const string Zone = CrontabSurroundings.Zone;
 
-    /// <summary>They steer cron itself in ways that Dcron does not follow; value: what to do instead.</summary>
+    /// <summary>Cron settings that Dcron does not support, each with advice for the warning.</summary>
     private static readonly Dictionary<string, string> NotCarriedOver = new()
     {
         ["RANDOM_DELAY"] = "to spread load, use H in the schedule's minute field",
@@ -25,7 +25,7 @@ internal sealed partial class CrontabVariables
     private readonly Dictionary<string, string> values = [];
     private int? wrongZoneLine;
 
-    /// <summary>What the commands get: all of them, also those that steer cron.</summary>
+    /// <summary>The variables that commands receive, including cron's control variables.</summary>
     public ImmutableSortedDictionary<string, string> Environment { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public string? Shell => NotEmpty(CrontabSurroundings.Shell);
@@ -34,17 +34,17 @@ internal sealed partial class CrontabVariables
 
     public Owner Owner => NotEmpty(Mail) is { } email ? new Owner("", email) : Owner.None;
 
-    /// <summary>CRON_TZ, else TZ; null: neither is set.</summary>
+    /// <summary>CRON_TZ, or else TZ. Null if neither is set.</summary>
     public string? TimeZone => NotEmpty(Zone) ?? NotEmpty("TZ")?.TrimStart(':');
 
-    /// <summary>The line that set a time zone which is none, while that zone would apply.</summary>
+    /// <summary>The line that set the current time zone, if that zone is invalid.</summary>
     public int? WrongZoneLine => wrongZoneLine;
 
-    /// <summary>Cron itself reads it, and Dcron does not follow.</summary>
+    /// <summary>Whether the variable is a cron setting that Dcron does not support.</summary>
     public static bool IsForCronAlone(string name) => NotCarriedOver.ContainsKey(name);
 
-    /// <summary>False when the line is no assignment at all.</summary>
-    /// <param name="wrong">What is wrong with it, when it is one.</param>
+    /// <summary>Parses an assignment. Returns false if the line is not one.</summary>
+    /// <param name="wrong">The error, if the assignment is malformed.</param>
     /// <param name="acceptsAnyName">As in cron, the name may be empty, or contain quotes and <c>#</c>.</param>
     public static bool TryRead(string line, out string name, out string value, out string? wrong, bool acceptsAnyName = false)
     {
@@ -69,7 +69,7 @@ internal sealed partial class CrontabVariables
         return true;
     }
 
-    /// <summary>The line that sets it; null for what no line can say.</summary>
+    /// <summary>Formats an assignment. Null if a crontab line cannot represent it.</summary>
     public static string? Write(string name, string value)
     {
         foreach (var quote in new[] { "", "\"", "'" })
@@ -91,7 +91,7 @@ internal sealed partial class CrontabVariables
         values[name] = value;
         if (name is Zone or "TZ") CheckZone(name, line, notes);
         Environment = value.Length == 0 && CrontabSurroundings.Steers(name) ? Environment.Remove(name) : Environment.SetItem(name, value);
-        // TZ steers the times where CRON_TZ does not: a crontab that says the same needs both.
+        // TZ sets the schedule's zone when CRON_TZ is absent, so an equivalent crontab needs both.
         Environment = TimeZone is { } zone ? Environment.SetItem(Zone, zone) : Environment.Remove(Zone);
     }
 

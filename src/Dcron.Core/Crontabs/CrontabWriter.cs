@@ -5,14 +5,11 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Writes jobs as a crontab that any cron reads. A job without a note reads back as it was; what a crontab cannot say is left out with a
-/// note, and a job that it cannot say at all stands there as a comment.
-/// </summary>
+/// <summary>Exports jobs as a crontab that any cron can read. A job without a note survives a re-import unchanged. Unsupported settings are omitted with a note, and a job that cannot be exported appears as a comment.</summary>
 public static class CrontabWriter
 {
-    /// <param name="system">With a user on each line.</param>
-    /// <param name="paused">Those whose lines are commented out, since cron knows no pause and would run them; null: none.</param>
+    /// <param name="system">Whether to write a user on each line.</param>
+    /// <param name="paused">The paused jobs, if any. Their lines are commented out, because cron would run them.</param>
     public static CrontabExport Write(IEnumerable<JobDefinition> jobs, bool system, IReadOnlySet<JobId>? paused = null)
     {
         var writing = new CrontabWriting(system, paused);
@@ -30,10 +27,10 @@ public static class CrontabWriter
     }
 }
 
-/// <summary>One writing of one crontab: the lines so far, and the variables they have set.</summary>
+/// <summary>The state of one crontab export: the lines so far, and the variables that they set.</summary>
 internal sealed class CrontabWriting(bool system, IReadOnlySet<JobId>? paused)
 {
-    /// <summary>Begins every written crontab.</summary>
+    /// <summary>The text that every exported crontab starts with.</summary>
     public const string Mark = "# Written by Dcron,";
 
     private readonly List<string> lines =
@@ -48,10 +45,10 @@ internal sealed class CrontabWriting(bool system, IReadOnlySet<JobId>? paused)
 
     public CrontabExport Result() => new(string.Join('\n', lines) + "\n", notes.ToImmutable());
 
-    /// <summary>Cron knows no pause, and would take a mask for the value.</summary>
+    /// <summary>Cron cannot pause jobs, and would use a mask as the literal value.</summary>
     public bool IsCommentedOut(JobDefinition job) => paused?.Contains(job.Name) == true || CrontabLimits.HasMaskedValues(job);
 
-    /// <summary>What the lines above a job's line must set.</summary>
+    /// <summary>The variables that must be set above a job's line.</summary>
     public static SortedDictionary<string, string> VariablesOf(JobDefinition job)
     {
         var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -123,7 +120,7 @@ internal sealed class CrontabWriting(bool system, IReadOnlySet<JobId>? paused)
         Note(CrontabSeverity.Warning, $"{job.Name}: {message}", job);
     }
 
-    // A line break in a comment would let what follows run.
+    // Cron would run any text after a line break in a comment.
     private static string OneLine(string comment) => string.Join(' ', comment.Split(['\r', '\n']));
 
     private void Note(CrontabSeverity severity, string message, JobDefinition job) =>

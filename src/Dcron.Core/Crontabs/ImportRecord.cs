@@ -4,17 +4,14 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// What an import remembers in a job. The source is a label, so that jobs can be listed by it. <c>foreign.crontab</c> lists the fields that
-/// the crontab set, and repeats the job's name: a copy of the job under another name has the label too, but no import created it.
-/// </summary>
+/// <summary>The import metadata of a job. The source is a label, so that jobs can be filtered by it. <c>foreign.crontab</c> lists the fields that the crontab set. It also holds the job's name, so that a copy under another name does not count as imported.</summary>
 public static class ImportRecord
 {
     public const string SourceLabel = "crontab-source";
 
     private const string Key = "crontab";
 
-    /// <summary>The source that may prune the job; null: none may.</summary>
+    /// <summary>The import source that may prune the job, or null if there is none.</summary>
     public static string? SourceOf(JobDefinition job) =>
         job.Labels.TryGetValue(SourceLabel, out var source) && Member(job, "job") is { ValueKind: JsonValueKind.String } name
         && name.ValueEquals(job.Name.Value)
@@ -24,10 +21,10 @@ public static class ImportRecord
     /// <summary>Whether the job was read by a viewer or an operator, for whom the record is masked.</summary>
     public static bool IsMasked(JobDefinition job) => job.Foreign.GetValueOrDefault(Key) == SecretNames.Mask;
 
-    /// <summary>The job without what the import has added.</summary>
+    /// <summary>Returns the job without its import metadata.</summary>
     internal static JobDefinition Remove(JobDefinition job) => job with { Labels = job.Labels.Remove(SourceLabel), Foreign = job.Foreign.Remove(Key) };
 
-    /// <summary>The fields that the previous import set; null: the job has no readable record.</summary>
+    /// <summary>The fields that the previous import set, or null if the job has no readable record.</summary>
     internal static IEnumerable<string>? FieldsOf(JobDefinition job) =>
         Member(job, "fields") is { ValueKind: JsonValueKind.Array } fields ? fields.EnumerateArray().Select(field => field.ToString()) : null;
 
@@ -41,7 +38,7 @@ public static class ImportRecord
         };
     }
 
-    // Anyone who can edit the job can put any text there.
+    // The record is untrusted: any editor of the job can change it.
     private static JsonElement? Member(JobDefinition job, string name)
     {
         if (!job.Foreign.TryGetValue(Key, out var text)) return null;

@@ -8,7 +8,7 @@ public static class RenamedLines
 {
     public static (string? User, string? Command) CommandOf(JobDefinition line) => (((ShellWork)line.Work).User, ((ShellWork)line.Work).Command);
 
-    /// <summary>The earlier job of each added line that has one. Unchanged lines pair first, in the order of their files.</summary>
+    /// <summary>Maps each renamed line to its previous job. Unchanged lines are paired first, in file order.</summary>
     public static Dictionary<JobId, JobId> Match(IEnumerable<JobDefinition> removed, IEnumerable<JobDefinition> added)
     {
         var (earlier, before, after) = (new Dictionary<JobId, JobId>(), removed.OrderBy(line => line.Crontab!.Line).ToList(), added.ToList());
