@@ -112,8 +112,13 @@ internal static partial class CrontabFormats
     private static bool BeginsCommand(string word) => word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStart().IsMatch(word);
 
     // Debian's header is "m h dom mon dow user command". Other systems use "* * * * * user-name command".
-    private static CrontabFormat? Heading(string comment) =>
-        Columns().Match(comment) is { Success: true } columns ? columns.Groups["user"].Success ? CrontabFormat.System : CrontabFormat.User : null;
+    private static CrontabFormat? Heading(string comment)
+    {
+        var columns = Columns().Match(comment);
+        if (!columns.Success) return null;
+
+        return columns.Groups["user"].Success ? CrontabFormat.System : CrontabFormat.User;
+    }
 
     [GeneratedRegex(
         @"(\bdow|\*)[ \t]+(?<user>user(-?name)?[ \t]+)?command\b",

@@ -17,8 +17,12 @@ internal static class CrontabLimits
     private static readonly string[] Words = ["@reboot", "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
 
     /// <summary>The schedule as time fields or a macro. Null if a crontab cannot express it.</summary>
-    public static string? ScheduleOf(Schedule schedule) =>
-        Words.Contains(schedule.Text) ? schedule.Text : CrontabTimes.Standard(schedule.Text) is { } fields ? string.Join(' ', fields) : null;
+    public static string? ScheduleOf(Schedule schedule)
+    {
+        if (Words.Contains(schedule.Text)) return schedule.Text;
+
+        return CrontabTimes.Standard(schedule.Text) is { } fields ? string.Join(' ', fields) : null;
+    }
 
     /// <summary>Why the job cannot be exported as a line, or null if it can.</summary>
     public static string? Prevents(JobDefinition job, bool system)

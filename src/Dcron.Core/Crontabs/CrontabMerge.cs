@@ -72,7 +72,11 @@ public static class CrontabMerge
     private static Schedule InZone(JobDefinition job, string? zone) =>
         ScheduleParser.TryParse(job.Schedule.Text, zone, job.Name, out var schedule, out _) ? schedule : job.Schedule;
 
-    private static ImmutableArray<string> WorkFieldsOf(JobDefinition job) => job.Work is ShellWork work
-        ? [.. work.Environment.Keys.Select(name => VariableField + name).Concat(work.Stdin is null ? [] : [StdinField])]
-        : [];
+    private static ImmutableArray<string> WorkFieldsOf(JobDefinition job)
+    {
+        if (job.Work is not ShellWork work) return [];
+
+        var fields = work.Environment.Keys.Select(name => VariableField + name).ToImmutableArray();
+        return work.Stdin is null ? fields : fields.Add(StdinField);
+    }
 }

@@ -88,7 +88,14 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
     private bool written;
 
     // Null means UTC, which is the default for jobs and is omitted from exports.
-    private string? TimeZone => (options.TimeZone ?? (written ? null : options.MachineZone)) is { } zone and not "UTC" ? zone : null;
+    private string? TimeZone
+    {
+        get
+        {
+            var zone = options.TimeZone ?? (written ? null : options.MachineZone);
+            return zone == "UTC" ? null : zone;
+        }
+    }
 
     // "once" needs no handling: every imported job runs on one node.
     private CrontabComments Comments => field ??= new(file: null, AddNote);

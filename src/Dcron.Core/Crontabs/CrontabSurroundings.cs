@@ -16,9 +16,13 @@ public static class CrontabSurroundings
     public static bool Steers(string variable) => variable is Mail or Zone or Shell;
 
     /// <summary>False for anything that sendmail would read as an option, a file or a command.</summary>
-    public static bool IsMailAddress(string text) =>
-        text is [var first, ..] && (char.IsAsciiLetterOrDigit(first) || first == '_')
-        && text.All(c => char.IsAsciiLetterOrDigit(c) || "_@!%.+=:/-".Contains(c));
+    public static bool IsMailAddress(string text)
+    {
+        if (text is not [var first, ..]) return false;
+        if (!char.IsAsciiLetterOrDigit(first) && first != '_') return false;
+
+        return text.All(c => char.IsAsciiLetterOrDigit(c) || "_@!%.+=:/-".Contains(c));
+    }
 
     /// <summary>The command's working directory, as written in a job document.</summary>
     /// <param name="home">The value of HOME, if the crontab sets it.</param>
