@@ -4,10 +4,10 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Commits a transaction, and finds out which of its parts another writer forestalled.</summary>
+/// <summary>Commits a transaction and determines which of its parts conflict with another writer.</summary>
 internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrites large, TagMarks marks, TimeProvider time)
 {
-    /// <returns>For each part null, or why it is not stored, or not known to be.</returns>
+    /// <returns>For each part, null on success, or the error. A failed part may still have been stored.</returns>
     public async Task<Exception?[]> RunAsync(Transaction transaction)
     {
         var began = time.GetTimestamp();
@@ -57,7 +57,7 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
         return answer.Succeeded;
     }
 
-    // When the answer to the first attempt was lost, the keys that forestall the second are our own.
+    // If the response to the first attempt was lost, the retry conflicts with this writer's own keys.
     private async Task<bool> IsStoredAsync(Part part)
     {
         var stored = await connection.RangeAsync(Describe([part]), new RangeRequest

@@ -2,10 +2,10 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Group commit: packs the waiting writes of all persistence ids into transactions, and keeps several on their way.</summary>
+/// <summary>Group commit: batches the pending writes of all persistence ids into transactions, several of which can be in flight.</summary>
 internal sealed class Committer(JournalSettings settings, Commit commit)
 {
-    // With so many on their way, a further transaction waits until it is full.
+    // At this many transactions in flight, the next one waits until it is full.
     private const int FreeInFlight = 2;
 
     private readonly Lock gate = new();
@@ -13,8 +13,8 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     private int inFlight;
     private bool pumping;
 
-    /// <returns>Completes when all of the write is stored.</returns>
-    /// <exception cref="EtcdException">It is not, or that is not known.</exception>
+    /// <returns>A task that completes when the entire write is stored.</returns>
+    /// <exception cref="EtcdException">The write failed, or its outcome is unknown.</exception>
     public Task WriteAsync(Write write)
     {
         bool accepted;
@@ -25,7 +25,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         return write.Done;
     }
 
-    /// <summary>Completes when no write of the persistence id waits or is on its way.</summary>
+    /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
     public Task IdleAsync(string persistenceId)
     {
         lock (gate) return lanes.Idle(persistenceId);
@@ -36,7 +36,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         $"Persisting '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} was not attempted: an earlier persist by this "
             + "actor failed, so it must stop.");
 
-    // Not on the journal actor's thread: while this waits for one, more writes come, and go into the same transaction.
+    // Sends on the thread pool, not the journal actor's thread, so that writes arriving meanwhile join the same transaction.
     private void Pump()
     {
         lock (gate)

@@ -2,7 +2,7 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>The failure of a writer that another one forestalled.</summary>
+/// <summary>Creates the exception for a write that conflicts with another writer.</summary>
 internal static class Conflict
 {
     public static EtcdException With(Part part) => new(

@@ -8,10 +8,7 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// The journal plugin <c>akka.persistence.journal.etcd</c>. A write fails when it is not known to be stored;
-/// it is rejected when an event cannot be serialized, and only then.
-/// </summary>
+/// <summary>The journal plugin <c>akka.persistence.journal.etcd</c>. A write fails if it is not confirmed as stored. It is rejected only if an event cannot be serialized.</summary>
 public sealed class EtcdJournal : AsyncWriteJournal
 {
     private readonly EtcdAccess etcd;
@@ -22,7 +19,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
     private readonly HighestSequenceNr highest;
     private readonly EventDeletion deletion;
 
-    // The first event of a writer that was rejected since its last write. Until its next one another may take that number: they must not both go on.
+    // Each writer's first rejected sequence number since its last write. Another writer may take that number meanwhile, and only one of the two may continue.
     private readonly Dictionary<(string PersistenceId, string? Writer), long> rejected = [];
 
     /// <param name="config">The plugin's section.</param>
@@ -90,7 +87,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
     /// <inheritdoc/>
     public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        // An actor that restarts reads this while its last write may still be on its way.
+        // A restarting actor reads this while its last write may still be in flight.
         await committer.IdleAsync(persistenceId).WaitAsync(cancellationToken);
         return await highest.ReadAsync(persistenceId, fromSequenceNr, cancellationToken);
     }
@@ -116,11 +113,11 @@ public sealed class EtcdJournal : AsyncWriteJournal
     protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
         deletion.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
 
-    /// <summary>Healthy while etcd answers a read that needs a majority of its members.</summary>
+    /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
         etcd.CheckPluginAsync("journal", cancellationToken);
 
-    // All events of the atomic write, or none.
+    // Adds all events of the atomic write, or none.
     private Exception? TryAddRecords(AtomicWrite write, List<EventRecord> records)
     {
         var before = records.Count;

@@ -6,19 +6,16 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Deletes the events of a persistence id up to a sequence number, with their chunks and their keys in the tag index.
-/// Where none is left, a tombstone keeps the highest number, and so the fence.
-/// </summary>
+/// <summary>Deletes the events of a persistence id up to a sequence number, with their chunks and tag index keys. If no event remains, a tombstone preserves the highest sequence number and thus the fencing.</summary>
 internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, HighestSequenceNr highest, int maxOperations)
 {
-    // One transaction that deletes millions of keys would make all other writers of etcd wait.
+    // Deleting millions of keys in one transaction would block all other etcd writers.
     private const int Step = 10_000;
 
-    // What a transaction holds besides the tags.
+    // The operations of a transaction in addition to one per tag.
     private const int OtherOperations = 5;
 
-    /// <exception cref="EtcdException">Not deleted, or only in part: from the lowest number up to some other.</exception>
+    /// <exception cref="EtcdException">The deletion failed. The oldest events may already be deleted.</exception>
     public async Task DeleteAsync(string persistenceId, long to, CancellationToken stop)
     {
         var what = $"Deleting the events of '{persistenceId}' up to {to}";
@@ -57,7 +54,7 @@ internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, Hi
             ModRevision = beyond.ModRevision,
         });
         var answer = await connection.TxnAsync(what, request, stop);
-        // Another delete was quicker: look again.
+        // A concurrent deletion changed the entry, so start again.
         if (!answer.Succeeded) await DeleteAsync(persistenceId, bound, stop);
     }
 

@@ -8,17 +8,15 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Reads the events of a persistence id in order, page by page; the next page is fetched while one is used.</summary>
+/// <summary>Reads the events of a persistence id in order, in pages, prefetching the next page.</summary>
 internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int pageEvents, int pageSize)
 {
-    // Few, since an event may have a megabyte.
+    // Start small, because one event can be a megabyte.
     private const int FirstPage = 32;
     private const int Growth = 4;
 
     /// <param name="from">The first sequence number; may be below the first that exists.</param>
-    /// <param name="to">
-    /// The last sequence number. Not beyond the highest where more may be written meanwhile: pages are read ahead, and would miss some of it.
-    /// </param>
+    /// <param name="to">The last sequence number. If concurrent writes are possible, it must not exceed the highest stored one, or prefetched pages would miss events.</param>
     public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> PagesAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
     {
         using var stopAhead = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -29,7 +27,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         {
             while (start <= to)
             {
-                // By sequence numbers and not by a limit: a range to the end of the stream would cost etcd a look at all its keys.
+                // Bound the range by sequence number, not by a limit: etcd would scan all keys up to the end of the stream.
                 var end = End(start, size, to);
                 var page = await FittingAsync(ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token), size);
                 ahead = null;
@@ -55,7 +53,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
                 if (end <= to) ahead = ReadAsync(persistenceId, end, End(end, size, to), stopAhead.Token);
                 await foreach (var events in ExpandAsync(persistenceId, from, to, page.Kvs, stop)) yield return events;
 
-                // What ends beyond the bound but begins before it has its key beyond it.
+                // A large write that spans the upper bound has its key beyond the bound.
                 if (end > to && to < long.MaxValue && EtcdKeys.SequenceNr(page.Kvs[^1].Key) < to)
                 {
                     var next = await FirstFromAsync(persistenceId, end, stop);
@@ -70,7 +68,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         }
     }
 
-    /// <summary>The events that some keys hold, those of large writes read from their chunks.</summary>
+    /// <summary>Decodes journal entries into events, reading large writes from their chunks.</summary>
     /// <param name="entries">Keys j/{persistence id}/... with their values, in order.</param>
     public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ExpandAsync(string persistenceId, long from, long to, IReadOnlyList<KeyValue> entries, [EnumeratorCancellation] CancellationToken stop = default)
     {
@@ -102,7 +100,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         {
             if (chunk is null)
             {
-                // Deleted since the key was read; or else a chunk is lost.
+                // Either the write was deleted after its key was read, or a chunk is lost.
                 if (!await IsThereAsync(what, kv, stop)) yield break;
                 throw new EtcdException(EtcdFault.Damaged, $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.ChunksOfWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup.");
             }
@@ -131,7 +129,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         connection.RangeAsync(
             $"Replaying '{persistenceId}'", new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) }, stop);
 
-    /// <returns>Null: the events may be too large to read so many at once.</returns>
+    /// <returns>Null if the page may be too large to read in one request.</returns>
     private static async Task<RangeResponse?> FittingAsync(Task<RangeResponse> page, int size)
     {
         try
@@ -164,7 +162,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         }
     }
 
-    // Exclusive, and at most one beyond the bound.
+    // The exclusive end of a page, at most one past the upper bound.
     private static long End(long start, int size, long to) => to - start < size ? (to == long.MaxValue ? to : to + 1) : start + size;
 
     private static KeyValue[] Some(KeyValue? kv) => kv is null ? [] : [kv];

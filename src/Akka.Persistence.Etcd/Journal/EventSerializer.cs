@@ -6,12 +6,12 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Turns events into records and back, payloads through Akka serialization.</summary>
+/// <summary>Converts between events and records, using Akka serialization for payloads.</summary>
 internal sealed class EventSerializer(ExtendedActorSystem system, EtcdKeys keys, string defaultSerializer, TimeProvider time)
 {
     private static readonly IReadOnlyList<string> NoTags = [];
 
-    /// <summary>The records of one atomic write. Throws what the serializer throws; that rejects the write.</summary>
+    /// <summary>Appends the records of one atomic write. A serializer exception propagates and rejects the write.</summary>
     public void AddRecords(AtomicWrite write, List<EventRecord> records)
     {
         var events = (IReadOnlyList<IPersistentRepresentation>)write.Payload;
@@ -25,7 +25,7 @@ internal sealed class EventSerializer(ExtendedActorSystem system, EtcdKeys keys,
         return new Persistent(payload, stored.SequenceNr, stored.PersistenceId, e.AdapterManifest, isDeleted: false, ActorRefs.NoSender, e.Writer, e.Timestamp);
     }
 
-    /// <summary>The bytes without a copy, where they are an array of their own.</summary>
+    /// <summary>Returns the bytes, without copying if they span their entire backing array.</summary>
     public static byte[] Bytes(ByteString bytes) =>
         System.Runtime.InteropServices.MemoryMarshal.TryGetArray(bytes.Memory, out var array) && array.Offset == 0 && array.Count == array.Array!.Length
             ? array.Array

@@ -4,17 +4,14 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Finds the last key of a stream without reading the stream. etcd would sort all of it to give the last one;
-/// but it counts keys cheaply, and so many keys further than the first there must be the last one or an earlier one.
-/// </summary>
+/// <summary>Finds the last key of a stream without reading the stream. Asking etcd for it would sort the whole range, but counting is cheap. The first sequence number plus the count, less one, is at most the highest, so the search jumps there.</summary>
 internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys)
 {
     private const int Page = 1000;
     private const int MaxJumps = 4;
 
-    /// <param name="hint">A number that the highest is likely not below.</param>
-    /// <returns>0: nothing was ever written.</returns>
+    /// <param name="hint">A likely lower bound for the highest sequence number.</param>
+    /// <returns>The highest sequence number, or 0 if nothing was ever written.</returns>
     public async Task<long> ReadAsync(string persistenceId, long hint, CancellationToken stop)
     {
         var from = Math.Max(0, hint);
@@ -27,7 +24,7 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
                 KeysOnly = true,
                 Limit = Page,
             };
-            // Where numbers have wide gaps, jumping gets nowhere: let etcd sort.
+            // Jumping makes little progress if sequence numbers have wide gaps, so fall back to sorting in etcd.
             var sorted = jumps == MaxJumps;
             if (sorted) (request.Limit, request.SortOrder, request.SortTarget) = (1, RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key);
 

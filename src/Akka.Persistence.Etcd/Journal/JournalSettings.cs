@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>The settings of the journal plugin; what each means is said in reference.conf.</summary>
+/// <summary>The settings of the journal plugin, documented in reference.conf.</summary>
 internal sealed record JournalSettings
 {
     public const string Section = "akka.persistence.journal.etcd";
@@ -22,7 +22,7 @@ internal sealed record JournalSettings
     public static JournalSettings From(Config config) => From(config, Section);
 
     /// <param name="config">The plugin's section, with Akka's fallback for journals.</param>
-    /// <param name="path">Of the plugin, for messages.</param>
+    /// <param name="path">The plugin's path, for error messages.</param>
     public static JournalSettings From(Config config, string path)
     {
         var reference = EtcdPersistence.DefaultConfiguration.GetConfig(Section);

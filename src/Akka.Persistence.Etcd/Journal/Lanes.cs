@@ -1,21 +1,18 @@
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// The writes that wait, a lane for each persistence id: of a lane one transaction at a time, the lanes in turn.
-/// Not safe for several threads.
-/// </summary>
+/// <summary>Pending writes, with one queue (lane) per persistence id. Lanes are served round-robin, each with at most one transaction in flight. Not thread-safe.</summary>
 internal sealed class Lanes(JournalSettings settings)
 {
     private readonly Dictionary<string, Lane> lanes = [];
     private readonly Queue<Lane> ready = new();
 
-    /// <summary>Of each persistence id, the writer that failed last: what else it sends must not be stored, there would be a gap before it.</summary>
+    /// <summary>The last failed writer of each persistence id. Its later writes must fail too, or they would leave a gap.</summary>
     private readonly Dictionary<string, string> failed = [];
 
-    /// <summary>Events that wait and may be sent.</summary>
+    /// <summary>The number of events that are ready to send.</summary>
     public int Waiting { get; private set; }
 
-    /// <returns>False: an earlier write of this writer failed, so this one must, too.</returns>
+    /// <returns>False if an earlier write of this writer failed, in which case this one must fail too.</returns>
     public bool Add(Write write)
     {
         if (failed.TryGetValue(write.PersistenceId, out var writer))
@@ -30,7 +27,7 @@ internal sealed class Lanes(JournalSettings settings)
         return true;
     }
 
-    /// <summary>The next transaction; null: nothing waits that may be sent.</summary>
+    /// <summary>Builds the next transaction, or returns null if nothing is ready to send.</summary>
     public Transaction? Take()
     {
         if (ready.Count == 0) return null;
@@ -44,8 +41,8 @@ internal sealed class Lanes(JournalSettings settings)
         return transaction;
     }
 
-    /// <summary>Takes note of how a part ended, and frees its lane.</summary>
-    /// <returns>The writes that ended with it, to be told so.</returns>
+    /// <summary>Records the result of a part and releases its lane.</summary>
+    /// <returns>The finished writes, which the caller must complete or fail.</returns>
     public IEnumerable<Write> End(Part part, Exception? reason)
     {
         var write = part.Write;
@@ -76,7 +73,7 @@ internal sealed class Lanes(JournalSettings settings)
         return ended;
     }
 
-    /// <summary>Completes when no write of the persistence id waits or is on its way.</summary>
+    /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
     public Task Idle(string persistenceId) =>
         lanes.TryGetValue(persistenceId, out var lane)
             ? (lane.Idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task

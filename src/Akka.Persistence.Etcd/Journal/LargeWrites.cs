@@ -6,16 +6,13 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Atomic writes beyond one transaction: their events are staged as chunks, which no reader looks at,
-/// until one transaction creates the one key that makes all of them part of the journal.
-/// </summary>
+/// <summary>Commits atomic writes that exceed one transaction. Their events are staged as chunks, which stay invisible to readers until one transaction creates the journal key that refers to them.</summary>
 internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, TagMarks marks, int chunkSize)
 {
-    /// <summary>How many events a large write may have, so that their offsets are unique.</summary>
+    /// <summary>The maximum number of events in a large write, which keeps their offsets unique.</summary>
     public const int MaxEvents = 1 << EtcdKeys.OffsetBits;
 
-    /// <exception cref="EtcdException">Not stored, or not known to be.</exception>
+    /// <exception cref="EtcdException">The write failed, or its outcome is unknown.</exception>
     public async Task CommitAsync(Part part)
     {
         var write = Guid.NewGuid().ToString("N");
@@ -33,7 +30,7 @@ internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, Chun
         marks.Add(part.Write.PersistenceId, Transaction.Tags(part));
     }
 
-    /// <summary>The most distinct tags that the events of one large write may have.</summary>
+    /// <summary>The maximum number of distinct tags in one large write.</summary>
     public static int MaxTags(int maxOperations) => (maxOperations - 2) / 2;
 
     private TxnRequest Request(Part part, Proto.Large large)

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Remembers which marks "this persistence id has had this tag" were written, so that each is written once by a process, mostly.</summary>
+/// <summary>Caches which (persistence id, tag) marker keys this process has written, to avoid rewriting them.</summary>
 internal sealed class TagMarks
 {
     private const int Max = 50_000;
@@ -12,7 +12,7 @@ internal sealed class TagMarks
 
     public void Add(string persistenceId, IEnumerable<string> tags)
     {
-        // Written again where forgotten, which is harmless.
+        // An evicted marker is written again, which is harmless.
         if (known.Count > Max) known.Clear();
         foreach (var tag in tags) known.TryAdd((persistenceId, tag), 0);
     }

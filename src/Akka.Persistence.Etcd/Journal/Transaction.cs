@@ -4,10 +4,10 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>Parts of the writes of several persistence ids, to be committed together; or one large atomic write alone.</summary>
+/// <summary>Parts of the writes of several persistence ids that are committed together, or a single large atomic write.</summary>
 internal sealed class Transaction(JournalSettings settings)
 {
-    // What a key or an operation adds to its bytes on the wire, roughly.
+    // The approximate wire overhead of a key or operation, in bytes.
     private const int Overhead = 24;
 
     private readonly List<Part> parts = [];
@@ -15,18 +15,18 @@ internal sealed class Transaction(JournalSettings settings)
 
     public IReadOnlyList<Part> Parts => parts;
 
-    /// <summary>The one part is an atomic write beyond the limits of a transaction.</summary>
+    /// <summary>Whether the only part is an atomic write that exceeds the transaction limits.</summary>
     public bool IsLarge { get; private set; }
 
     public int Events { get; private set; }
 
-    /// <summary>Of keys and values, about.</summary>
+    /// <summary>The approximate size of the keys and values.</summary>
     public long Bytes { get; private set; }
 
     public bool IsFull => IsLarge || operations >= settings.MaxOperations;
 
-    /// <summary>Takes as many of the write's next atomic writes as fit.</summary>
-    /// <returns>False: none fits any more.</returns>
+    /// <summary>Adds as many of the write's remaining atomic writes as fit.</summary>
+    /// <returns>False if none fits.</returns>
     public bool TryAdd(Write write)
     {
         var from = write.Committed;
@@ -51,7 +51,7 @@ internal sealed class Transaction(JournalSettings settings)
         return true;
     }
 
-    /// <summary>Creates the keys of the parts, if of none of their persistence ids a key exists from its first free number on.</summary>
+    /// <summary>Builds a request that creates the parts' keys, provided that every part passes its <see cref="Fence"/>.</summary>
     public static TxnRequest Request(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarks marks)
     {
         var request = new TxnRequest();
@@ -74,7 +74,7 @@ internal sealed class Transaction(JournalSettings settings)
         return request;
     }
 
-    /// <summary>"There is no key from the first free number on": of two writers only one can pass, even after all events were deleted.</summary>
+    /// <summary>Requires that no key exists from the first free sequence number on. Only one of two competing writers can pass, even after all events were deleted.</summary>
     public static Compare Fence(Part part, EtcdKeys keys) => new()
     {
         Key = keys.Event(part.Write.PersistenceId, part.FirstFree),
@@ -84,7 +84,7 @@ internal sealed class Transaction(JournalSettings settings)
         Version = 0,
     };
 
-    /// <summary>The distinct tags of a part; mostly none.</summary>
+    /// <summary>The distinct tags of a part, usually none.</summary>
     public static IEnumerable<string> Tags(Part part)
     {
         HashSet<string>? tags = null;

@@ -1,25 +1,22 @@
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// What one call of the journal writes: events of one persistence id and one writer, in order; some of them together as atomic writes.
-/// Committed in parts where it is too large for one transaction, but never in the middle of an atomic write.
-/// </summary>
+/// <summary>The ordered events of one journal call, for one persistence id and writer. If it exceeds one transaction, it is committed in parts, split only between atomic writes.</summary>
 internal sealed class Write(string persistenceId, string writer, List<EventRecord> records, long firstFree)
 {
-    // What waits for it only sends messages, so it may run at once where the write is completed: a thread less for each event.
+    // Continuations only send messages, so they run inline. This saves a thread switch per event.
     private readonly TaskCompletionSource done = new();
 
     public string PersistenceId { get; } = persistenceId;
     public string Writer { get; } = writer;
     public IReadOnlyList<EventRecord> Records { get; } = records;
 
-    /// <summary>Nobody may have written from this sequence number on. Lower than that of the first record where events before it were rejected.</summary>
+    /// <summary>The sequence number from which the journal must be empty. Lower than the first record's if preceding events were rejected.</summary>
     public long FirstFree { get; } = firstFree;
 
     /// <summary>Whether the first transaction also puts the index key of the persistence id.</summary>
     public bool Lists => FirstFree == 1;
 
-    /// <summary>Records before this one are committed.</summary>
+    /// <summary>The number of records committed so far.</summary>
     public int Committed { get; set; }
 
     /// <summary>Completes when all records are committed, and fails when one cannot be.</summary>
@@ -32,7 +29,7 @@ internal sealed class Write(string persistenceId, string writer, List<EventRecor
     public void Fail(Exception reason) => done.SetException(reason);
 }
 
-/// <summary>Records of a write that go into one transaction: whole atomic writes.</summary>
+/// <summary>The records of a write that go into one transaction. Atomic writes are never split.</summary>
 internal readonly record struct Part(Write Write, int From, int To)
 {
     public EventRecord First => Write.Records[From];

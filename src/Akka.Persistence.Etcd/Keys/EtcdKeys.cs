@@ -4,22 +4,19 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Keys;
 
-/// <summary>
-/// Names every key. Persistence ids, tags and lease names are escaped, so that the keys of one are never a prefix of another's;
-/// sequence numbers have 19 digits, so that keys sort as numbers do.
-/// </summary>
+/// <summary>Builds all etcd keys. Persistence ids, tags and lease names are escaped, so that one name's keys are never a prefix of another's. Sequence numbers have 19 digits, so that keys sort numerically.</summary>
 internal sealed class EtcdKeys(string prefix)
 {
-    /// <summary>Where the number of an event within its transaction begins in an offset: 2^20 events a transaction, 2^43 revisions.</summary>
+    /// <summary>The low bits of an offset, which hold an event's index in its transaction. This allows 2^20 events per transaction and 2^43 revisions.</summary>
     public const int OffsetBits = 20;
 
     private const int Digits = 19;
     private readonly byte[] events = Encoding.UTF8.GetBytes($"{prefix}j/");
 
-    /// <summary>j/{pid}/{sequence number}: one entry an event. A large write has one entry, at its LAST sequence number.</summary>
+    /// <summary>j/{pid}/{sequence number}: one entry per event. A large write has one entry, at its last sequence number.</summary>
     public ByteString Event(string persistenceId, long sequenceNr)
     {
-        // One for each event that is written, so without strings on the way.
+        // Runs for every written event, so avoid intermediate strings.
         var id = Escape(persistenceId);
         var bytes = new byte[events.Length + Encoding.UTF8.GetByteCount(id) + 1 + Digits];
         events.CopyTo(bytes, 0);
@@ -29,10 +26,10 @@ internal sealed class EtcdKeys(string prefix)
         return UnsafeByteOperations.UnsafeWrap(bytes);
     }
 
-    /// <summary>The events of all persistence ids.</summary>
+    /// <summary>The key prefix of all events.</summary>
     public ByteString Events => ByteString.CopyFrom(events);
 
-    /// <summary>The first key that is no event of the persistence id.</summary>
+    /// <summary>The exclusive end of a persistence id's event range.</summary>
     public ByteString EndOfEvents(string persistenceId) => Key($"{prefix}j/{Escape(persistenceId)}0");
 
     /// <summary>p/{pid}: one for each persistence id that ever wrote; written with its first event, and never deleted.</summary>
@@ -49,13 +46,13 @@ internal sealed class EtcdKeys(string prefix)
 
     public ByteString Chunks(string persistenceId, long firstSequenceNr) => Key($"{prefix}s/{Escape(persistenceId)}/{Number(firstSequenceNr)}/");
 
-    /// <summary>t/{tag}/{pid}/{sequence number}: the tag index; a large write has one key a tag, at its last sequence number.</summary>
+    /// <summary>t/{tag}/{pid}/{sequence number}: the tag index. A large write has one key per tag, at its last sequence number.</summary>
     public ByteString Tag(string tag, string persistenceId, long sequenceNr) =>
         Key($"{prefix}t/{Escape(tag)}/{Escape(persistenceId)}/{Number(sequenceNr)}");
 
     public ByteString Tag(string tag) => Key($"{prefix}t/{Escape(tag)}/");
 
-    /// <summary>m/{pid}/{tag}: that events of the persistence id have had this tag.</summary>
+    /// <summary>m/{pid}/{tag}: records that the persistence id has used this tag.</summary>
     public ByteString TagMark(string persistenceId, string tag) => Key($"{prefix}m/{Escape(persistenceId)}/{Escape(tag)}");
 
     public ByteString TagMarks(string persistenceId) => Key($"{prefix}m/{Escape(persistenceId)}/");
@@ -76,7 +73,7 @@ internal sealed class EtcdKeys(string prefix)
 
     public ByteString EndOfSnapshotChunks(string persistenceId) => Key($"{prefix}c/{Escape(persistenceId)}0");
 
-    /// <summary>l/{lease name}: the owner, as long as the lease lives.</summary>
+    /// <summary>l/{lease name}: holds the owner's name while the lease is alive.</summary>
     public ByteString Lease(string name) => Key($"{prefix}l/{Escape(name)}");
 
     /// <summary>The end of the range of all keys that begin with <paramref name="start"/>, which ends with '/'.</summary>
@@ -87,7 +84,7 @@ internal sealed class EtcdKeys(string prefix)
         return ByteString.CopyFrom(end);
     }
 
-    /// <summary>The first key behind another.</summary>
+    /// <summary>The smallest key greater than the given one.</summary>
     public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
     /// <summary>The sequence number in a key of <see cref="Event"/>, <see cref="Tag(string,string,long)"/> or <see cref="Snapshot"/>.</summary>

@@ -7,14 +7,10 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>
-/// A lease of Akka.Coordination as a key of etcd that lives as long as an etcd lease does. While it is held it is kept alive at a third
-/// of its time-to-live; when that cannot be done, its owner hears of the loss before another can have it. Owners are told apart by name
-/// alone: a process that comes back under the same name gets the lease back at once.
-/// </summary>
+/// <summary>An Akka.Coordination lease, stored as an etcd key attached to an etcd lease. It is renewed every third of its time-to-live. If renewal fails, the owner is notified before another can acquire it. Owners are identified by name only, so a process that restarts under the same name reacquires the lease immediately.</summary>
 public sealed class EtcdLease : Coordination.Lease
 {
-    /// <summary>The path to give to whoever wants a lease.</summary>
+    /// <summary>The configuration path that selects this lease implementation.</summary>
     internal const string Path = "akka.coordination.lease.etcd";
 
     private const int MaxTurns = 5;
@@ -27,10 +23,10 @@ public sealed class EtcdLease : Coordination.Lease
     private HeldLease? held;
     private Action<Exception?>? onLost;
 
-    // Also of an acquisition whose answer was lost: Release ends it, whatever became of it.
+    // Also set if the acquisition's response was lost, so that Release can revoke the lease regardless.
     private long? lastGranted;
 
-    /// <summary>As Akka.Coordination makes it: the class is named at <c>akka.coordination.lease.etcd.lease-class</c>.</summary>
+    /// <summary>Called by Akka.Coordination, which finds the class at <c>akka.coordination.lease.etcd.lease-class</c>.</summary>
     public EtcdLease(LeaseSettings settings, ExtendedActorSystem system)
         : this(settings, EtcdPersistence.Get(system), Logging.GetLogger(system, typeof(EtcdLease)), TimeProvider.System) =>
         system.RegisterOnTermination(() => held?.Dispose());
@@ -54,7 +50,7 @@ public sealed class EtcdLease : Coordination.Lease
 
     /// <inheritdoc/>
     /// <exception cref="LeaseTimeoutException">etcd did not answer within <c>lease-operation-timeout</c>.</exception>
-    /// <exception cref="LeaseException">etcd refused.</exception>
+    /// <exception cref="LeaseException">etcd rejected the request.</exception>
     public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => InTurnAsync("acquired", async stop =>
     {
         if (held is not { IsCertain: true }) return await AcquireAsync(leaseLostCallback!, stop);
@@ -62,9 +58,9 @@ public sealed class EtcdLease : Coordination.Lease
         return true;
     });
 
-    /// <summary>Ends the holding, so that another owner can acquire the lease at once; true also where it was not held.</summary>
-    /// <exception cref="LeaseTimeoutException">etcd did not answer in time. The lease is not held any more, and free when its time-to-live has passed.</exception>
-    /// <exception cref="LeaseException">etcd refused.</exception>
+    /// <summary>Releases the lease, so that another owner can acquire it immediately. Also returns true if it was not held.</summary>
+    /// <exception cref="LeaseTimeoutException">etcd did not respond in time. The lease is no longer held, and becomes available after its time-to-live.</exception>
+    /// <exception cref="LeaseException">etcd rejected the request.</exception>
     public override Task<bool> Release() => InTurnAsync("released", async stop =>
     {
         EndHolding();
@@ -102,7 +98,7 @@ public sealed class EtcdLease : Coordination.Lease
         return true;
     }
 
-    // A key of the same owner is from before a restart: it is taken over, and the etcd lease that it hung on ended.
+    // A key with the same owner predates a restart. Take it over and revoke its etcd lease.
     private async Task<bool> PutAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
         for (var attempt = 0; attempt < MaxTurns; attempt++)

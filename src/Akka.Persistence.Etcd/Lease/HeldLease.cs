@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>One holding of a lease, from its acquisition to its release or loss: keeps it alive at a third of its time-to-live.</summary>
+/// <summary>Renews an acquired lease every third of its time-to-live, until it is released or lost.</summary>
 internal sealed class HeldLease : IDisposable
 {
     private readonly LeaseCalls calls;
@@ -13,13 +13,13 @@ internal sealed class HeldLease : IDisposable
     private readonly Action<HeldLease, Exception?> lost;
     private readonly CancellationTokenSource ended = new();
 
-    /// <param name="lost">Called once, with what kept it from being prolonged; null: etcd said that it has ended or is another's.</param>
+    /// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the lease expired or has another owner.</param>
     public HeldLease(long id, LeaseCalls calls, HoldingTime time, TimeProvider clock, ILoggingAdapter log, Action<HeldLease, Exception?> lost)
     {
         (Id, this.calls, this.time, this.clock, this.log, this.lost) = (id, calls, time, clock, log, lost);
     }
 
-    /// <summary>The etcd lease.</summary>
+    /// <summary>The id of the etcd lease.</summary>
     public long Id { get; }
 
     public bool IsCertain => !ended.IsCancellationRequested && !time.IsOver;
@@ -38,7 +38,7 @@ internal sealed class HeldLease : IDisposable
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {
-            // released
+            // The lease was released.
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class HeldLease : IDisposable
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
-                // Whatever it is: the owner must hear of the loss when time runs out.
+                // Catch everything: the owner must be notified of the loss when the time runs out.
                 if (cause is null) log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.Left.TotalSeconds);
                 (pause, cause) = (soon, e);
             }

@@ -1,14 +1,11 @@
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>
-/// Until when a lease is surely held, by this process's own clocks: a part of the time-to-live, counted from before the request that
-/// etcd granted. The larger of monotonic and wall-clock time counts, since on Linux the former stands still while the machine sleeps.
-/// </summary>
-/// <param name="timeToLive">How long etcd keeps the lease without a word from its owner.</param>
-/// <param name="asked">When it was asked for, before the request was sent.</param>
+/// <summary>Tracks how long a lease is safely held: a fraction of its time-to-live, counted locally from before the granted request was sent. Uses the larger of monotonic and wall-clock elapsed time, because Linux stops the monotonic clock during suspend.</summary>
+/// <param name="timeToLive">How long etcd keeps the lease without a keep-alive.</param>
+/// <param name="asked">The time just before the grant request was sent.</param>
 internal sealed class HoldingTime(TimeProvider clock, TimeSpan timeToLive, HoldingTime.Instant asked)
 {
-    // The rest of the time-to-live is for the owner to stop in, before another may have the lease.
+    // The rest of the time-to-live lets the owner stop before another can acquire the lease.
     private const double Held = 0.8;
 
     private Instant granted = asked;
@@ -30,7 +27,7 @@ internal sealed class HoldingTime(TimeProvider clock, TimeSpan timeToLive, Holdi
 
     public static Instant Now(TimeProvider clock) => new(clock.GetTimestamp(), clock.GetUtcNow());
 
-    /// <summary>A request that was sent after <paramref name="asked"/> prolonged the lease.</summary>
+    /// <summary>Records a successful renewal whose request was sent after <paramref name="asked"/>.</summary>
     public void Renew(Instant asked) => Volatile.Write(ref granted, asked);
 
     internal sealed record Instant(long Monotonic, DateTimeOffset Wall);

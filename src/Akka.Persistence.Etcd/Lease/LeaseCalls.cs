@@ -6,14 +6,14 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>What the lease of one name and owner asks of etcd.</summary>
+/// <summary>The etcd calls for one lease name and owner.</summary>
 internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, string name, string owner)
 {
     private readonly ByteString value = ByteString.CopyFromUtf8(owner);
 
     private string What(string verb) => $"{verb} of lease '{name}' by '{owner}'";
 
-    /// <summary>What is at the key; null: nobody holds the lease.</summary>
+    /// <summary>Reads the lease's key. Null if the lease has no holder.</summary>
     public async Task<KeyValue?> HolderAsync(CancellationToken stop) =>
         (await connection.RangeAsync(What("Acquire"), new RangeRequest { Key = key }, stop)).Kvs.FirstOrDefault();
 
@@ -22,9 +22,9 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
     public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop) => connection.CallAsync(
         What("Acquire"), (e, o) => e.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) }, o), stop);
 
-    /// <summary>Puts the owner at the key if nobody came before since <paramref name="seen"/>; else says who is there now.</summary>
-    /// <param name="seen">Null: nobody was there.</param>
-    /// <returns>Null: the key is the owner's.</returns>
+    /// <summary>Writes the owner to the key if it is unchanged since <paramref name="seen"/> (compare-and-swap).</summary>
+    /// <param name="seen">The previously read entry, or null if there was none.</param>
+    /// <returns>Null on success. Otherwise the current entry, which is empty if the key does not exist.</returns>
     public async Task<KeyValue?> PutAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
         var request = new TxnRequest
@@ -37,12 +37,12 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         if (answer.Succeeded) return null;
         var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
 
-        // A repeated attempt finds what an earlier one has put although its answer was lost.
+        // A retry finds the key of an earlier attempt whose response was lost.
         if (now is not null && now.Lease == leaseId) return null;
         return now ?? new KeyValue();
     }
 
-    /// <summary>Ends the etcd lease, and the key with it if it is attached to it.</summary>
+    /// <summary>Revokes the etcd lease, which also deletes the key if it is attached.</summary>
     public async Task RevokeAsync(string verb, long leaseId, CancellationToken stop)
     {
         try
@@ -51,13 +51,13 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         }
         catch (EtcdException e) when (e.InnerException is RpcException { StatusCode: StatusCode.NotFound })
         {
-            // It has ended already.
+            // The lease has already expired or been revoked.
         }
     }
 
-    /// <summary>One attempt to prolong the etcd lease, at one endpoint; a failure sends the next attempt to another.</summary>
-    /// <returns>False: the lease has ended, or the key is another's.</returns>
-    /// <exception cref="EtcdException">It is not known whether it was prolonged.</exception>
+    /// <summary>Makes one renewal attempt at one endpoint. After a failure, the next attempt uses another endpoint.</summary>
+    /// <returns>False if the lease has expired or the key has another owner.</returns>
+    /// <exception cref="EtcdException">The outcome of the renewal is unknown.</exception>
     public async Task<bool> KeepAliveAsync(long leaseId, CancellationToken stop)
     {
         var endpoint = connection.Current;

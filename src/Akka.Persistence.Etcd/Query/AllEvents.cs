@@ -8,7 +8,7 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Reads the events of all persistence ids in the order in which etcd committed them; those of one transaction by persistence id.</summary>
+/// <summary>Reads the events of all persistence ids in commit order. Events of one transaction are ordered by persistence id.</summary>
 internal sealed class AllEvents(
     EtcdConnection connection, EtcdKeys keys, EventReader reader, Envelopes envelopes, ReadSettings settings, ILoggingAdapter log, TimeProvider clock)
 {
@@ -17,14 +17,14 @@ internal sealed class AllEvents(
     private readonly JournalIndex index = new(connection, keys, settings.TagBuffer);
     private readonly EntryValues values = new(connection, keys, settings);
 
-    /// <summary>Those that exist when it begins.</summary>
+    /// <summary>Reads the events that exist when the query starts.</summary>
     public async IAsyncEnumerable<EventEnvelope> CurrentAsync(Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
         await foreach (var (envelope, _) in PassesAsync(await AfterAsync(offset, stop), stop))
             if (envelope is not null) yield return envelope;
     }
 
-    /// <summary>Those that exist, then each new one.</summary>
+    /// <summary>Reads the existing events, then each new one.</summary>
     public async IAsyncEnumerable<EventEnvelope> LiveAsync(Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
         for (var after = await AfterAsync(offset, stop); ;)
@@ -50,7 +50,7 @@ internal sealed class AllEvents(
     private ValueTask<long> AfterAsync(Offset offset, CancellationToken stop) =>
         Offsets.AfterAsync(offset, count => index.BeforeLastAsync(count, stop), settings.TagBuffer);
 
-    /// <summary>All that exists, with the revision up to which that is; a null comes last, for the revision alone.</summary>
+    /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
     private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> PassesAsync(long after, [EnumeratorCancellation] CancellationToken stop)
     {
         var (through, isAll) = (0L, false);
@@ -65,7 +65,7 @@ internal sealed class AllEvents(
         yield return (null, through);
     }
 
-    // The entry of a large write is alone in its transaction, and its events count backwards from it.
+    // A large write's entry is alone in its transaction, and its events' offsets count backwards from it.
     private async IAsyncEnumerable<EventEnvelope> ExpandAsync(JournalEntry entry, IReadOnlyList<KeyValue> found, long after, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var events in reader.ExpandAsync(entry.PersistenceId, 0, long.MaxValue, found, stop))

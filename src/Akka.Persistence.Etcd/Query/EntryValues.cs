@@ -6,12 +6,12 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Reads the journal's entries that an index names: several a call, as many as make about a page, since events may be small or large.</summary>
+/// <summary>Reads the journal entries that an index refers to, in batches sized to about one page, because event sizes vary.</summary>
 internal sealed class EntryValues(EtcdConnection connection, EtcdKeys keys, ReadSettings settings)
 {
     private const int FirstStep = 16;
 
-    /// <returns>For each entry its place in the list, and its key with its value; none: it was deleted since the index was read.</returns>
+    /// <returns>Each entry's position in the list and its key-value pair, which is absent if it was deleted after the index was read.</returns>
     public async IAsyncEnumerable<(int Index, IReadOnlyList<KeyValue> Found)> ReadAsync(
         string what, IReadOnlyList<(string PersistenceId, long SequenceNr)> entries, [EnumeratorCancellation] CancellationToken stop)
     {

@@ -4,10 +4,10 @@ using Akka.Persistence.Query;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Makes of a stored event what readers see: deserialized, and adapted as the journal's event adapters say.</summary>
+/// <summary>Deserializes stored events and applies the journal's event adapters.</summary>
 internal sealed class Envelopes(EventSerializer serializer, EventAdapters adapters)
 {
-    /// <returns>One mostly; none or several where an adapter makes that of it. They share the offset.</returns>
+    /// <returns>Usually one envelope. An adapter may produce none or several, which share the offset.</returns>
     public IEnumerable<EventEnvelope> Of(StoredEvent stored, long offset)
     {
         var representation = serializer.ToRepresentation(stored);

@@ -10,15 +10,8 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// The read journal <c>akka.persistence.query.journal.etcd</c>. Live streams last: they go on by themselves after any break of the
-/// connection and after a compaction, lose and repeat nothing, and read no faster than they are read.
-/// </summary>
-/// <remarks>
-/// Offsets of events by tag and of all events are of type <see cref="Sequence"/> and exclusive; they follow the order in which etcd committed
-/// the events, are unique across persistence ids, and stay valid for good. The two kinds differ. Those of events by persistence id are the
-/// sequence numbers.
-/// </remarks>
+/// <summary>The read journal <c>akka.persistence.query.journal.etcd</c>. Live streams resume automatically after a lost connection or a compaction, without gaps or duplicates, and apply backpressure.</summary>
+/// <remarks>Offsets for events by tag and for all events are exclusive <see cref="Sequence"/> values. They follow etcd's commit order, are unique across persistence ids and never expire, but are not interchangeable between the two queries. For events by persistence id, the offset is the sequence number.</remarks>
 public sealed class EtcdReadJournal :
     IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery, ICurrentEventsByPersistenceIdQuery,
     IEventsByTagQuery, ICurrentEventsByTagQuery, IAllEventsQuery, ICurrentAllEventsQuery
@@ -33,8 +26,8 @@ public sealed class EtcdReadJournal :
     private readonly EventsByTag byTag;
     private readonly AllEvents all;
 
-    /// <summary>As <see cref="PersistenceQuery"/> makes it.</summary>
-    /// <param name="system">Whose settings and serializers are used.</param>
+    /// <summary>Called by <see cref="PersistenceQuery"/>.</summary>
+    /// <param name="system">The actor system that provides the settings and serializers.</param>
     /// <param name="config">The plugin's section.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
     public EtcdReadJournal(ExtendedActorSystem system, Config config)
@@ -52,7 +45,7 @@ public sealed class EtcdReadJournal :
         all = new AllEvents(connection, keys, reader, envelopes, settings, log, clock);
     }
 
-    /// <summary>The defaults, as <see cref="PersistenceQuery"/> looks for them.</summary>
+    /// <summary>The default configuration, which <see cref="PersistenceQuery"/> looks up.</summary>
     public static Config DefaultConfiguration() => EtcdPersistence.DefaultConfiguration;
 
     /// <inheritdoc/>
@@ -81,10 +74,10 @@ public sealed class EtcdReadJournal :
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => Finite(() => all.CurrentAsync(offset));
 
-    // An enumerable says that it has ended only when it is asked for more. The buffer asks, so that the stream ends with its last element.
+    // An enumerable signals its end only on the next pull. The buffer pulls ahead, so that the stream completes with its last element.
     private static Source<T, NotUsed> Finite<T>(Func<IAsyncEnumerable<T>> elements) => Source.From(elements).Buffer(1, OverflowStrategy.Backpressure);
 
-    // A journal is read where its write-plugin writes it.
+    // Without its own connection, the read journal uses that of its write-plugin.
     private static EtcdAccess Access(ExtendedActorSystem system, Config own, string writePlugin)
     {
         var hasOwn = own.HasPath(PluginConnection.Key) && !own.GetConfig(PluginConnection.Key).IsEmpty;
@@ -94,7 +87,7 @@ public sealed class EtcdReadJournal :
     }
 }
 
-/// <summary>Makes the read journal for Akka.Persistence.Query; its configuration names this class.</summary>
+/// <summary>Creates the read journal for Akka.Persistence.Query, which finds this class in the configuration.</summary>
 public sealed class EtcdReadJournalProvider(ExtendedActorSystem system, Config config) : IReadJournalProvider
 {
     /// <inheritdoc/>

@@ -11,7 +11,7 @@ namespace Akka.Persistence.Etcd.Query;
 internal sealed class EventsById(
     EtcdConnection connection, EtcdKeys keys, EventReader reader, HighestSequenceNr highest, Envelopes envelopes, ILoggingAdapter log, TimeProvider clock)
 {
-    /// <summary>Those that exist when it begins.</summary>
+    /// <summary>Reads the events that exist when the query starts.</summary>
     public async IAsyncEnumerable<EventEnvelope> CurrentAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
     {
         if (to < from || to < 1) yield break;
@@ -21,10 +21,7 @@ internal sealed class EventsById(
                 foreach (var envelope in envelopes.Of(stored, stored.SequenceNr)) yield return envelope;
     }
 
-    /// <summary>
-    /// Those that exist, then each new one, up to the bound. The watch only says that there is something: what is there is always read by
-    /// sequence number, so neither a break nor a compaction loses or repeats an event.
-    /// </summary>
+    /// <summary>Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are always read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.</summary>
     public async IAsyncEnumerable<EventEnvelope> LiveAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
     {
         if (to < from || to < 1) yield break;
@@ -32,11 +29,11 @@ internal sealed class EventsById(
         using var watch = new KeyWatch(connection, $"Watching the events of '{persistenceId}'", start, end, from: 0, log, clock);
         for (var next = Math.Max(1, from); next <= to;)
         {
-            // A delete puts a key again, so the last put need not be the highest.
+            // A deletion rewrites a key, so the last put may not have the highest sequence number.
             var news = await watch.NextAsync(stop);
             var written = news.What == WatchNews.Kind.Changed ? news.Puts.Max(kv => EtcdKeys.SequenceNr(kv.Key)) : await highest.ReadAsync(persistenceId, next, stop);
 
-            // What is written from now on has news of its own. Events up to the bound may have been deleted; they do not come any more.
+            // Later writes trigger their own notification. Deleted events below the bound will never arrive.
             var last = Math.Min(to, written);
             if (last < next) continue;
             await foreach (var page in reader.PagesAsync(persistenceId, next, last, stop))

@@ -8,16 +8,13 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Reads the events with a tag, of all persistence ids, in the order in which etcd committed them. The offset is the revision and the
-/// place within its transaction: no two events share one, and none appears later behind an offset that was given out.
-/// </summary>
+/// <summary>Reads the events with a tag, across all persistence ids, in commit order. The offset combines the revision and the index in the transaction, so it is unique and no event can later appear below a returned offset.</summary>
 internal sealed class EventsByTag(
     EtcdConnection connection, EtcdKeys keys, EventReader reader, Envelopes envelopes, ReadSettings settings, ILoggingAdapter log, TimeProvider clock)
 {
     private readonly EntryValues values = new(connection, keys, settings);
 
-    /// <summary>Those that exist when it begins.</summary>
+    /// <summary>Reads the events that exist when the query starts.</summary>
     public async IAsyncEnumerable<EventEnvelope> CurrentAsync(string tag, Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
         var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
@@ -26,7 +23,7 @@ internal sealed class EventsByTag(
             if (envelope is not null) yield return envelope;
     }
 
-    /// <summary>Those that exist, then each new one.</summary>
+    /// <summary>Reads the existing events, then each new one.</summary>
     public async IAsyncEnumerable<EventEnvelope> LiveAsync(string tag, Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
         var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
@@ -54,7 +51,7 @@ internal sealed class EventsByTag(
     private ValueTask<long> AfterAsync(TagIndex index, Offset offset, CancellationToken stop) =>
         Offsets.AfterAsync(offset, count => index.BeforeLastAsync(count, stop), settings.TagBuffer);
 
-    /// <summary>All that exists, with the revision up to which that is; a null comes last, for the revision alone.</summary>
+    /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
     private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> PassesAsync(TagIndex index, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
     {
         var through = 0L;
@@ -76,7 +73,7 @@ internal sealed class EventsByTag(
             await foreach (var envelope in ExpandAsync(entries[i], found, tag, after, stop)) yield return envelope;
     }
 
-    // What is not there any more was deleted since its entry was read.
+    // A missing event was deleted after its index entry was read.
     private async IAsyncEnumerable<EventEnvelope> ExpandAsync(TagEntry entry, IReadOnlyList<KeyValue> found, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
     {
         var first = 0L;
@@ -92,6 +89,6 @@ internal sealed class EventsByTag(
         }
     }
 
-    // Those at its beginning may have been deleted; offsets count from it all the same.
+    // Offsets count from the large write's first event, even if that event has been deleted.
     private static long FirstOf(IReadOnlyList<KeyValue> found) => Journal.Proto.Entry.Parser.ParseFrom(found[0].Value).Large.First;
 }

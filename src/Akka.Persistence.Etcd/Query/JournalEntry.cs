@@ -4,21 +4,18 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Where an event, or a large write, is among all events.</summary>
-/// <param name="SequenceNr">Of a large write: its last.</param>
+/// <summary>The position of an event or a large write among all events.</summary>
+/// <param name="SequenceNr">The event's sequence number, or the last one of a large write.</param>
 internal readonly record struct JournalEntry(long Offset, string PersistenceId, long SequenceNr)
 {
     public long Revision => Offset >> EtcdKeys.OffsetBits;
 
-    /// <summary>
-    /// The entries of one transaction, in the order of their keys. Nothing is stored of an event's place in its transaction, so places count
-    /// backwards from the last: when events are deleted, those that stay move forwards, and none slips behind an offset that was given out.
-    /// </summary>
-    /// <param name="keys">All that it created, in their order.</param>
+    /// <summary>The entries of one transaction, in key order. An event's index in its transaction is not stored, so indexes count backwards from the last. Deleting events can then only raise the remaining offsets, so none falls below a returned offset.</summary>
+    /// <param name="keys">All keys that the transaction created, in order.</param>
     public static IEnumerable<JournalEntry> Of(long revision, IReadOnlyList<ByteString> keys) =>
         keys.Select((key, i) => new JournalEntry(TagEntry.LastOffsetOf(revision) - (keys.Count - 1 - i), EtcdKeys.PersistenceIdBeforeLast(key), EtcdKeys.SequenceNr(key)));
 
-    /// <summary>The same from what a watch tells. A key that is put again is a tombstone, or a large write of which a part was deleted.</summary>
+    /// <summary>The entries in a watch notification. Skips rewritten keys, which are tombstones or partly deleted large writes.</summary>
     public static IEnumerable<(JournalEntry Entry, KeyValue Value)> Of(IEnumerable<KeyValue> puts)
     {
         foreach (var transaction in puts.Where(kv => kv.Version == 1).GroupBy(kv => kv.ModRevision))
