@@ -163,7 +163,11 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
     }
 
     // The exclusive end of a page, at most one past the upper bound.
-    private static long End(long start, int size, long to) => to - start < size ? (to == long.MaxValue ? to : to + 1) : start + size;
+    private static long End(long start, int size, long to)
+    {
+        if (to - start >= size) return start + size;
+        return to == long.MaxValue ? to : to + 1;
+    }
 
     private static KeyValue[] Some(KeyValue? kv) => kv is null ? [] : [kv];
 }
