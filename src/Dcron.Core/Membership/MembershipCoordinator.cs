@@ -3,29 +3,25 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// A scheduler node's part in keeping the <see cref="MemberList"/>: who is taken out, noted or struck off, who begins a cluster, and when this
-/// node itself does not belong any more. Pure: it is told what gossip and the store say and what time it is, and says what to do. Without a
-/// look at the store nothing changes.
-/// </summary>
-/// <param name="seeds">Addresses where a cluster may live that keeps no list yet.</param>
-/// <param name="newId">Makes the ids of changes.</param>
-/// <param name="mayPause">A node that is silent for no longer than this lives: the seeds are asked at least as long.</param>
+/// <summary>Maintains the <see cref="MemberList"/> on a scheduler node: decides which nodes are added or downed, which node founds a cluster, and when this node must stop. It does no I/O: the caller supplies gossip, store reads and the time, and runs the returned steps. Every decision needs a recent store read.</summary>
+/// <param name="seeds">Addresses of a possible existing cluster that has no membership table yet.</param>
+/// <param name="newId">Generates IDs for changes and for a new cluster.</param>
+/// <param name="mayPause">The longest tolerated pause of a live node. The seeds are probed for at least this long.</param>
 public sealed class MembershipCoordinator(ListedNode self, string clusterName, ImmutableArray<string> seeds, Func<string> newId, TimeSpan mayPause = default)
 {
-    /// <summary>A look that is older says nothing of now.</summary>
+    /// <summary>An older store read is too stale to act on.</summary>
     public static readonly TimeSpan LookCounts = TimeSpan.FromSeconds(3);
 
-    /// <summary>The timeout of a read or write of the list. A read that took longer spanned a pause of this process.</summary>
+    /// <summary>Timeout for a membership table read or write. A slower read must have spanned a pause of this process.</summary>
     public static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>A member that nobody has put on the list for so long joined a part of the cluster that is gone.</summary>
+    /// <summary>A member that is still not in the table after this long has joined the losing side of a cluster split.</summary>
     public static readonly TimeSpan UnlistedFor = TimeSpan.FromSeconds(10);
 
-    // Each further member of the list waits so much longer before it writes what the first should have written.
+    // Delay per older member before this node writes a change, so that the oldest member normally writes it.
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 
-    // So many a store may lose in a crash of its own, since they are written without waiting for its disk.
+    // Heartbeats are written without a disk flush, so a store crash may lose this many.
     private const int UnflushedBeats = 3;
 
     private readonly HeartbeatMonitor beats = new();
@@ -47,7 +43,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     private TimeSpan? memberSince;
     private TimeSpan? wantedSince;
 
-    /// <summary>The latest that is known; null: none has been seen.</summary>
+    /// <summary>The latest known membership table, or null if none has been read.</summary>
     public MemberList? List { get; private set; }
 
     /// <summary>The node has a certificate, so it reads the revocations before it founds or joins a cluster.</summary>
@@ -55,10 +51,10 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
 
     public bool IsMember => gossip.Find(self.Process) is not null;
 
-    /// <summary>The list decides who belongs. Where a scheduler node of an earlier version is a member, what held before it holds.</summary>
+    /// <summary>Whether the table decides membership. While a scheduler node of an older release is a member, the majority rule applies instead.</summary>
     public bool Rules => List is not null && gossip.AllKeepList;
 
-    /// <summary>Something is going on that wants quicker looks.</summary>
+    /// <summary>Whether membership is changing, so the store should be polled more often.</summary>
     public bool IsBusy => !IsMember || pending is not null || !removals.IsQuiet;
 
     private string Company => isMixed ? MemberList.Mixed : "";
@@ -76,7 +72,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     {
         // Other nodes may have replaced this list, and founded a cluster, during the pause.
         if (seen.Took > StoreTimeout) return;
-        // The list may have been the same for months; only the beats of those who are not on it are ever removed.
+        // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted nodes' heartbeats are ever deleted.
         var missing = List?.Has(self.Process) == true && seen.List?.Number == List.Number ? look!.OwnBeats - seen.OwnBeats : 0;
         if (missing > UnflushedBeats) wentBack ??= $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
         look = seen;
@@ -92,26 +88,26 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         wasOn |= List?.Has(self.Process) == true;
     }
 
-    /// <summary>The result of <see cref="MembershipStep.ReadRevocations"/>; null: the read failed.</summary>
+    /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>, which is null if the read failed.</summary>
     public void NoteRevocations(RevokedNodes? read, TimeSpan now) => revocations.Note(read, now);
 
-    /// <summary>A node refuses connections: by this node's own finding, or for certain, since most have found it.</summary>
+    /// <summary>Records that a node refuses connections. This is certain if a majority has observed it, and not only this node.</summary>
     public void NoteRefusal(Incarnation process, bool isCertain, TimeSpan now) => removals.Refuses(process, isCertain, now);
 
-    /// <summary>Whether a node has shown no sign of life in the store for so long from an instant on, as this one's looks have found.</summary>
+    /// <summary>Whether store reads since <paramref name="from"/> have shown no heartbeat of the node for <paramref name="length"/>.</summary>
     public bool StandsStill(Incarnation process, TimeSpan from, TimeSpan length) => beats.StandsStill(process, from, length);
 
-    /// <summary>The node leaves in order, and is not surprised to be off the list.</summary>
+    /// <summary>Begins a graceful leave, after which removal from the table is expected.</summary>
     public void Leave() => leaves = true;
 
-    /// <summary>It is no member any more: whoever comes next need not wait for it.</summary>
+    /// <summary>Records that this node has left. It then removes itself from the table, so the next node need not wait for it.</summary>
     public void HasLeft() => (leaves, hasLeft) = (true, true);
 
-    /// <summary>A person says that these are dead.</summary>
+    /// <summary>Downs nodes that an operator has declared dead.</summary>
     public void RemoveMembers(IEnumerable<Incarnation> nodes, string why) => wantedOut = ([.. nodes], why);
 
-    /// <summary>What became of the last <see cref="MembershipStep.Write"/>. Whatever it was, the next look tells what holds.</summary>
-    /// <param name="isStored">Null: that is not known.</param>
+    /// <summary>Records the result of the last <see cref="MembershipStep.Write"/>. Only the next store read updates the known table.</summary>
+    /// <param name="isStored">Null if the result is unknown.</param>
     public void NoteWritten(bool? isStored)
     {
         isSent = false;
@@ -128,18 +124,18 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (List is null) return Write(Adopt(now, at));
         var steps = Carry(List);
         if (!List.Has(self.Process)) return Write(TakeUp(List, now, at));
-        // What was sent may yet be stored: the same again, or nothing, until a look has shown what became of it.
+        // The pending write may still be applied. Resend only that write until a store read shows its result.
         if (pending is { } sent && sent.Number == List.Number + 1) return steps.AddRange(Write(sent));
         pending = null;
         return steps.AddRange(Write(Change(List, now, at)));
     }
 
-    /// <summary>What this node can say of an executor's leave to start armed work.</summary>
+    /// <summary>This node's answer to an executor's request for an execution lease.</summary>
     public MembershipVerdict WordOn(Incarnation executor, TimeSpan now)
     {
         if (List is not { } list || !Rules) return MembershipVerdict.NoList;
         var isIn = gossip.Find(executor) is { Status: not SeenStatus.Down } && list.TakingOut(executor) is null && pending?.TakingOut(executor) is null;
-        // On the list is enough: gossip calls nobody Up while any member is silent, which is when this word is needed.
+        // Being in the table is enough: gossip moves no node to Up while a member is unreachable, which is when this verdict is needed.
         var isSure = isIn && wentBack is null && list.Has(self.Process) && gossip.Find(self.Process) is { Status: not SeenStatus.Down };
         return new MembershipVerdict(true, isIn, isSure ? now - look!.StartedAt : null);
     }
@@ -150,13 +146,13 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (revocations.Known.IncludesSelf) return "its certificate is revoked";
         if (List is null || leaves) return null;
         if (List.Has(self.Process)) return split.WhyEnd(List, gossip, beats, removals.IsQuiet, now);
-        // Also before it was welcomed: no other node listens to this process any more.
+        // This applies even before the join completes, because the other nodes already ignore this process.
         if (List.TakingOut(self.Process) is { } change) return $"node {change.By} removed it from the cluster: {change.Why}";
         if (wasOn) return "it is no longer in the membership table";
         return memberSince is { } since && now - since > UnlistedFor ? "it joined the losing side of a cluster split" : null;
     }
 
-    // What the list says holds, whoever wrote it.
+    // Applies the table's removals to gossip, regardless of which node wrote them.
     private ImmutableArray<MembershipStep> Carry(MemberList list)
     {
         var steps = ImmutableArray.CreateBuilder<MembershipStep>();
@@ -175,7 +171,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (Wanted(list, at) is { } wanted) return wanted;
         if (gossip.AllKeepList && removals.Of(list, self.Process, beats, look!, now) is { } removal)
             return TakenOut(list, removal.Why, removal.Nodes, at);
-        // Not free: they may not know this node either, and then never needed its word to start work.
+        // Not marked Free: those nodes may not know this one, so they may start work without its lease confirmation.
         if (split.Unseen(list, gossip, beats, removals.IsQuiet, now) is { IsEmpty: false } unseen && gossip.AllKeepList)
             return list.With(New(ListChangeKind.TakenOut, ListChange.LostContact, unseen, at));
 
@@ -206,8 +202,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     private MemberList TakenOut(MemberList list, string why, ImmutableArray<ListedNode> nodes, DateTimeOffset at) =>
         list.With(New(ListChangeKind.TakenOut, why, nodes, at) with { Free = gossip.Find(self.Process) is { Status: SeenStatus.Up } });
 
-    // One that this node has never seen may be a member of another part; that its place is taken says the truth, and so does silence that
-    // nothing else explains.
+    // A member never seen in gossip may be on the other side of a split. It has left only if another process has its address, or if its heartbeat has stopped while the cluster is otherwise healthy.
     private bool HasLeft(ListedNode member)
     {
         if (gossip.Find(member.Process) is not null) return false;
@@ -216,7 +211,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
             || (removals.IsQuiet && beats.StandsStill(member.Process, memberSince ?? TimeSpan.Zero, UnlistedFor));
     }
 
-    // A cluster that has lived without a list gets one as soon as all its scheduler nodes know it.
+    // Creates the first table of an upgraded cluster as soon as all its scheduler nodes support it.
     private MemberList? Adopt(TimeSpan now, DateTimeOffset at)
     {
         var schedulers = gossip.Nodes.Where(n => n.Schedules).ToList();
@@ -233,7 +228,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         return MemberList.First(newId(), clusterName, founded with { Free = true });
     }
 
-    // The first node of a second upgrade finds a list that nobody keeps, and so nobody would put it there.
+    // After a rollback, the first node to be upgraded again finds an abandoned table, to which no other node would add it.
     private MemberList? TakeUp(MemberList list, TimeSpan now, DateTimeOffset at)
     {
         if (!isMixed || leaves || !list.MayHaveGoneBack) return null;
@@ -243,8 +238,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
 
     private ImmutableArray<MembershipStep> Seek(TimeSpan now, DateTimeOffset at)
     {
-        // Only what has just been read: whoever slept after it had written may wake in another time. Whoever is on the list without having
-        // founded it has been seen as it joins, and will be welcomed.
+        // Found a cluster only after reading the write back, because this process may have been suspended since it wrote. A listed node that is not the founder was added while joining, and its join will complete.
         if (List?.Has(self.Process) == true && List.Founding is { } founding && founding.Names(self.Process)) return [new MembershipStep.Begin(founding.Why)];
         if (ChecksRevocations && !revocations.AllowsSearch(look!, at)) return ReadRevocations(now, at);
         var next = search.Next(List, look!, beats, revocations.Known, now);

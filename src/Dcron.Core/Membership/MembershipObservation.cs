@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>What a node has read in the store. All instants are of its own clock, which also counts while the machine sleeps.</summary>
-/// <param name="List">Null: there is none yet.</param>
-/// <param name="Beats">One for each node that has ever looked.</param>
-/// <param name="StartedAt">When it asked: what it read is no older.</param>
+/// <summary>One read of the membership data in the store. Times are from the node's own clock, which also advances while the machine is suspended.</summary>
+/// <param name="List">The membership table, or null if there is none yet.</param>
+/// <param name="Beats">One heartbeat for each node that has polled the store.</param>
+/// <param name="StartedAt">When the read began. The data is at least this recent.</param>
 /// <param name="StoreIsNew">Nothing has ever been scheduled from this store.</param>
-/// <param name="OwnBeats">How many signs of life the store has taken of this node, by its own count.</param>
+/// <param name="OwnBeats">The store's count of this node's heartbeats.</param>
 public sealed record MembershipObservation(MemberList? List, ImmutableArray<ListBeat> Beats, TimeSpan StartedAt, TimeSpan Took, bool StoreIsNew,
     long OwnBeats = 0);
 
-/// <summary>A sign of life that a scheduler node leaves in the store with each look.</summary>
-/// <param name="Count">Grows by one each time: others see whether it moves, and compare no clocks.</param>
-/// <param name="Belongs">The node is in a cluster, and not looking for one.</param>
+/// <summary>The heartbeat that a scheduler node writes to the store with each poll.</summary>
+/// <param name="Count">Incremented by each heartbeat. Other nodes watch it change, so they need not compare clocks.</param>
+/// <param name="Belongs">Whether the node is in a cluster, rather than searching for one.</param>
 public sealed record ListBeat(ListedNode Node, long Count, bool Belongs);

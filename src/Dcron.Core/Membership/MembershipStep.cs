@@ -2,30 +2,30 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>What a node is to do for the list.</summary>
+/// <summary>An action that <see cref="MembershipCoordinator"/> asks its node to perform.</summary>
 public abstract record MembershipStep
 {
     private MembershipStep()
     {
     }
 
-    /// <summary>Put this list in the place of the one before it, if that is still there.</summary>
-    /// <param name="Forgotten">Names of nodes that are not seen any more, and whose beats can go.</param>
+    /// <summary>Replace the previous version of the membership table, if that is still current (compare-and-swap).</summary>
+    /// <param name="Forgotten">Names of vanished nodes whose heartbeats can be deleted.</param>
     public sealed record Write(MemberList Next, ImmutableArray<string> Forgotten) : MembershipStep;
 
-    /// <summary>Tell gossip that these are out.</summary>
+    /// <summary>Down these nodes in gossip.</summary>
     public sealed record RemoveMembers(ImmutableArray<ListedNode> Nodes, string Why) : MembershipStep;
 
-    /// <summary>Join the cluster through one of these.</summary>
+    /// <summary>Join the cluster through one of these addresses.</summary>
     public sealed record Join(ImmutableArray<string> Addresses) : MembershipStep;
 
-    /// <summary>Be the first member of the cluster.</summary>
+    /// <summary>Found the cluster as its first member.</summary>
     public sealed record Begin(string Why) : MembershipStep;
 
     /// <summary>Read the revocations from the store, and report them to <see cref="MembershipCoordinator.NoteRevocations"/>.</summary>
     public sealed record ReadRevocations : MembershipStep;
 
-    /// <summary>End the process: it does not belong any more.</summary>
+    /// <summary>Stop the process, because it is no longer a member.</summary>
     /// <param name="StoreRolledBack">The store has lost writes, so work that it does not know of may have run.</param>
     public sealed record End(string Why, bool StoreRolledBack = false) : MembershipStep;
 }

@@ -1,9 +1,9 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>What a scheduler node says of an executor.</summary>
-/// <param name="HasList">The cluster keeps a list; else the word of most scheduler nodes counts.</param>
-/// <param name="Spares">It has not taken the executor out, nor is about to.</param>
-/// <param name="LookAge">How long ago it asked for what it read in the store, by which itself and the executor belong; null: it cannot say so.</param>
+/// <summary>A scheduler node's answer to an executor's lease request.</summary>
+/// <param name="HasList">Whether the cluster uses a membership table. Without one, a majority of the scheduler nodes decides.</param>
+/// <param name="Spares">The scheduler node has not downed the executor and is not about to.</param>
+/// <param name="LookAge">Age of the store read that confirms the membership of both nodes, or null if the scheduler node cannot confirm it.</param>
 public readonly record struct MembershipVerdict(bool HasList, bool Spares, TimeSpan? LookAge)
 {
     public static readonly MembershipVerdict NoList = new(false, false, null);

@@ -2,10 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Decides when a node outside the cluster reads the revocations from the store. No peer tells a node that was revoked while it was offline,
-/// because no peer accepts its certificate.
-/// </summary>
+/// <summary>Decides when a node outside the cluster reads the revocations from the store. A node that was revoked while offline cannot learn that from its peers, because they reject its certificate.</summary>
 internal sealed class RevocationCheck
 {
     /// <summary>The founder of a new store creates the journal's tables. A concurrent reader would try to create them too.</summary>
@@ -21,7 +18,7 @@ internal sealed class RevocationCheck
 
     public RevokedNodes Known { get; private set; } = RevokedNodes.None;
 
-    /// <param name="read">Null: the read failed.</param>
+    /// <param name="read">Null if the read failed.</param>
     public void Note(RevokedNodes? read, TimeSpan now)
     {
         if (read is null) failedAt = now;
@@ -31,9 +28,7 @@ internal sealed class RevocationCheck
 
     public bool AllowsSearch(MembershipObservation look, DateTimeOffset at) => readAt is not null || IsNewStore(look, at);
 
-    /// <summary>
-    /// Members revoke nodes for as long as they live. Founding therefore needs a read that began after all of them were found gone.
-    /// </summary>
+    /// <summary>Any live member can still revoke a node, so founding requires a read that began after all members were found dead.</summary>
     public bool AllowsFounding(MembershipObservation look, TimeSpan now)
     {
         if (founding is null || founding.Value.List != look.List?.Number) founding = (look.List?.Number, now);

@@ -10,8 +10,8 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
 {
     public static readonly RevokedNodes None = new(IncludesSelf: false, []);
 
-    /// <summary>The node's own file is newer than the store after a restore, and older after the node was offline.</summary>
-    /// <param name="stored">Null: the store has no trust record yet.</param>
+    /// <summary>The newer of two trust records. The node's file is newer after a store restore, and older after the node was offline.</summary>
+    /// <param name="stored">Null if the store has no trust record yet.</param>
     public static ClusterTrust Latest(ClusterTrust own, ClusterTrust? stored) =>
         stored is not null && stored.Id == own.Id && stored.Version > own.Version ? stored : own;
 

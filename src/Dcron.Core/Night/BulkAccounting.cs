@@ -6,12 +6,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Night;
 
-/// <summary>
-/// Counts a job's due times from its view and its <see cref="JobSummary"/>, with the result that <see cref="Accounting"/> gives for its whole history.
-/// Successes and trimmed due times are only counted. Where the scheduler may know more than the view and the summary, it declines.
-/// </summary>
-/// <param name="now">After the views were taken, and before the summaries were read.</param>
-/// <param name="isLive">False: the views may be outdated, so what they show as open or pending is not trusted.</param>
+/// <summary>Counts a job's due times from its view and its <see cref="JobSummary"/>, with the same result as <see cref="Accounting"/> on its full history. Successes and trimmed due times are only counted. It declines a job if the scheduler may have more information.</summary>
+/// <param name="now">A time after the views were taken and before the summaries were read.</param>
+/// <param name="isLive">False if the views may be outdated. Their open and pending entries are then not trusted.</param>
 public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTimeOffset now, bool isLive)
 {
     private readonly SharedDueTimes shared = new(window.After, window.Through);
@@ -23,7 +20,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
     public ScheduledJob Schedule(JobView job) =>
         shared.Of(job.Definition) is { } all ? new(job, all, Since(all, job.CreatedAt).Length) : new(job, null, Records: 1_000);
 
-    /// <summary>Counts a job without its history, if it remembers a success for each of its due times.</summary>
+    /// <summary>Counts a job without reading its history, if its recent outcomes include a success for every due time.</summary>
     public bool TryCountRemembered(ScheduledJob asked)
     {
         var (job, all, records) = asked;
@@ -44,7 +41,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
         return true;
     }
 
-    /// <returns>False: nothing was counted, and the job has to be read by itself.</returns>
+    /// <returns>False if nothing was counted, and the job must be read individually.</returns>
     public bool TryCount(ScheduledJob asked, JobSummary summary)
     {
         var (job, others) = (asked.View, summary.Others);
@@ -98,7 +95,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
     private DateTimeOffset TrimmedThrough(JobView job, DateTimeOffset mark) =>
         Instants.Earlier(Instants.Earlier(mark, job.Cursor), Instants.Earlier(now, job.Pause?.At ?? now));
 
-    // The view has the latest outcomes before the history does. A success needs no details; any other difference is for the scheduler to explain.
+    // The view receives outcomes before the history does. A success needs no details; any other difference requires asking the scheduler.
     private bool TryAddUnrecorded(JobView job, RecordedRange others)
     {
         var added = 0;
@@ -116,7 +113,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
             }
             else if (now - last.At < ExecutionFacts.RecordUnderWay)
             {
-                // With all of them unrecorded, there may be more.
+                // If all recent outcomes are unrecorded, older ones may be unrecorded too.
                 if (!IsPlainSuccess(last) || ++added == JobState.LastKept) return false;
                 successes.Insert(~at, id.Due.ToUnixTimeSeconds());
             }
@@ -129,7 +126,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
         return true;
     }
 
-    /// <returns>That execution, or else another of its due time.</returns>
+    /// <returns>The execution with this ID, or else another one with the same due time.</returns>
     private static RecordedExecution? FindDue(ImmutableArray<RecordedExecution> executions, ExecutionId id)
     {
         RecordedExecution? found = null;
@@ -138,8 +135,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
         return found;
     }
 
-    // The scheduler still remembers what was trimmed just now, which matters unless the view's outcomes reach back further than its memory.
-    // An execution that began after the view was taken may have further attempts.
+    // The scheduler still holds recently trimmed executions, which matters unless the view's outcomes reach further back. An execution that began after the view was taken may have more attempts.
     private bool MayBeIncomplete(JobView job, RecordedRange others)
     {
         if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordUnderWay) && !HasAllRecentOutcomes(job)) return true;
@@ -179,7 +175,7 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
             return null;
         }
 
-        // Only the scheduler and the job's nodes can say why a run has been waiting for long.
+        // Only the scheduler and the job's nodes know why a run has been waiting for a long time.
         bool NeedsScheduler(DueFate due) => due.Entry.Outcome switch
         {
             "Unknown" => true,
@@ -190,6 +186,6 @@ public sealed class BulkAccounting(NightTally tally, NightWindow window, DateTim
     }
 }
 
-/// <param name="DueTimes">Of its present schedule in the whole window, in Unix seconds; shared with other jobs. Null: they are not known.</param>
-/// <param name="Records">About how many records it has in the window, unless they are trimmed.</param>
+/// <param name="DueTimes">Due times of the current schedule in the window, in Unix seconds, or null if unknown. The array is shared with other jobs.</param>
+/// <param name="Records">Estimated number of history records in the window, before trimming.</param>
 public readonly record struct ScheduledJob(JobView View, long[]? DueTimes, int Records);

@@ -5,60 +5,60 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Night;
 
-/// <summary>What became of a due time. Each has exactly one, so their counts add up.</summary>
+/// <summary>The outcome of a due time. Each due time has exactly one, so the counts add up to the total.</summary>
 public enum Fate
 {
-    /// <summary>It succeeded, at once or when it was run again.</summary>
+    /// <summary>Succeeded, on the first run or on a rerun.</summary>
     Ran,
 
     /// <summary>It failed, timed out, was lost, or was killed while it ran.</summary>
     Failed,
 
-    /// <summary>It did not start, and nobody wanted that.</summary>
+    /// <summary>Did not start, and the skip was not intended.</summary>
     NeverRan,
 
-    /// <summary>It runs or waits.</summary>
+    /// <summary>Running or waiting.</summary>
     Open,
 
-    /// <summary>A pause, a calendar or a cooldown left it out, or there was nothing to do.</summary>
+    /// <summary>Skipped because of a pause, a calendar or a cooldown, or because the run was not required.</summary>
     LeftOut,
 
-    /// <summary>Somebody repaired it outside Dcron, and marked it as succeeded.</summary>
+    /// <summary>Repaired outside Dcron and marked as succeeded.</summary>
     Marked,
 
-    /// <summary>The history has nothing of it, or no longer.</summary>
+    /// <summary>Never recorded, or already trimmed from the history.</summary>
     Unknown,
 }
 
-/// <summary>One due time of one job, judged.</summary>
+/// <summary>One due time of one job, with its outcome.</summary>
 public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 {
     public DateTimeOffset Due => Entry.Due;
 
-    /// <summary>The execution in whose place a run for this due time goes.</summary>
+    /// <summary>The execution that a rerun of this due time replaces.</summary>
     public ExecutionId Place => new(Job, Due, Entry.Suffix);
 
     public bool IsBad => Fate is Fate.Failed or Fate.NeverRan;
 
-    /// <summary>Somebody has asked for this due time afterwards.</summary>
+    /// <summary>Whether the entry comes from a later rerun of this due time.</summary>
     public bool IsRerun => Entry.Execution is { Suffix: { Length: > 0 } suffix } && suffix != Entry.Suffix;
 
-    /// <summary>It did not run because of a job before it.</summary>
+    /// <summary>Whether an upstream job prevented it from running.</summary>
     public bool IsDownstream => Fate == Fate.NeverRan && StoredReason.IsDependency(Entry.Reason);
 
-    /// <summary>What is downstream would run without what it depends on, and what is unknown may have run.</summary>
+    /// <summary>Excludes blocked due times, which would run without their dependencies, and unknown ones, which may have run.</summary>
     public bool CanRunAgain => IsBad && !IsDownstream && !IsLocal;
 
-    /// <summary>It has ended without success, or was skipped for good.</summary>
+    /// <summary>Whether it ended unsuccessfully or was finally skipped, and so can be marked as succeeded.</summary>
     public bool CanBeMarked => !IsLocal && (IsBad || Fate == Fate.LeftOut) && Entry.Outcome != "Pending";
 
-    /// <summary>It belongs to a plain crontab line, whose due times only its node runs.</summary>
+    /// <summary>Whether it belongs to a per-node crontab line, which only its own node can run.</summary>
     public bool IsLocal { get; init; }
 
-    /// <summary>The job that the reason names, as <see cref="Cause.Text"/> has it.</summary>
+    /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
     public JobId? Blamed => IsDownstream ? StoredReason.UpstreamJob(Entry.Reason) : null;
 
-    /// <summary>One for each due time. What ran after a run by hand has none; what ran after a backfill stands in for what was skipped.</summary>
+    /// <summary>One outcome per due time. Runs triggered by a manual run are ignored; runs triggered by a backfill replace the skip.</summary>
     public static IEnumerable<DueFate> Of(JobView job, IEnumerable<AccountingEntry> entries, DateTimeOffset now)
     {
         foreach (var same in entries.GroupBy(entry => entry.Due))
@@ -70,7 +70,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         }
     }
 
-    /// <summary>The state of a job in a run that a manual run or a backfill began. Null: it has no part in that run.</summary>
+    /// <summary>The job's state in a workflow run started manually or by a backfill, or null if the job is not part of it.</summary>
     /// <param name="runs">The job's executions of that due time, open ones first.</param>
     public static DueFate? OfRun(JobView job, string suffix, IReadOnlyList<ExecutionView> runs, DateTimeOffset now)
     {
@@ -78,7 +78,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         if (own.Count == 0) return null;
         // As in Accounting, only a later rerun overrides a mark.
         var isMarked = own.Exists(IsMark);
-        // An open rerun does not say whose place it takes.
+        // An unfinished rerun does not record which execution it replaces.
         var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
             .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run)))!;
         var node = RunComparison.Deciding(latest)?.Id.Node;

@@ -4,7 +4,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Night;
 
-/// <summary>Which job runs after which, among the jobs that somebody sees.</summary>
+/// <summary>The dependency graph of the jobs that are visible to a user.</summary>
 public sealed class JobChains(Func<JobId, JobView?> find)
 {
     private readonly Dictionary<JobId, int> depths = [];
@@ -13,29 +13,29 @@ public sealed class JobChains(Func<JobId, JobView?> find)
 
     public bool StandsAlone(JobId job) => !Parents(job).Any() && !Followers(job).Any();
 
-    /// <summary>All that these run after, the nearest first.</summary>
+    /// <summary>All direct and indirect upstream jobs, nearest first.</summary>
     public IEnumerable<JobId> Before(IEnumerable<JobId> jobs) => Walk(jobs, Parents);
 
-    /// <summary>The job and all jobs that dependencies connect it with in either direction, the nearest first.</summary>
+    /// <summary>The job and all jobs connected to it by dependencies in either direction, nearest first.</summary>
     public IEnumerable<JobId> Workflow(JobId job) => Walk([job], step => Parents(step).Concat(Followers(step))).Prepend(job);
 
-    /// <summary>Each job comes after those that it depends on.</summary>
+    /// <summary>Sorts jobs so that each comes after its upstream jobs.</summary>
     public IEnumerable<JobId> InRunOrder(IEnumerable<JobId> jobs) => jobs.OrderBy(DepthOf).ThenBy(job => job);
 
-    /// <summary>The same, with the jobs of each workflow together. Workflows keep the order of their first jobs.</summary>
+    /// <summary>Sorts into run order within each workflow. Workflows keep the order of their first jobs.</summary>
     public IEnumerable<JobId> ByWorkflow(IReadOnlyList<JobId> jobs)
     {
         var left = jobs.ToHashSet();
         return jobs.SelectMany(job => left.Contains(job) ? InRunOrder(Workflow(job).Where(left.Remove).ToList()) : []).ToList();
     }
 
-    /// <summary>The latest due time that the job or a job upstream has reached; null: there is none yet.</summary>
+    /// <summary>The latest due time that the job or an upstream job has reached, or null if there is none yet.</summary>
     public DateTimeOffset? LatestDue(JobId job, DateTimeOffset now) => Before([job]).Append(job).Select(find).OfType<JobView>()
         .SelectMany(view => view.Open.Select(open => open.Id).Concat(view.Last.Select(last => last.Execution)))
         .Where(id => string.IsNullOrEmpty(id.Suffix) && id.Due <= now).Max(id => (DateTimeOffset?)id.Due);
 
-    /// <summary>The workflow of a job, without states. Of a large one, it keeps the nearest steps.</summary>
-    /// <param name="isImportant">Such steps are kept however far away they are, and may take half of the room.</param>
+    /// <summary>The job's workflow, without step states. A large workflow is truncated to the nearest steps.</summary>
+    /// <param name="isImportant">Selects steps to keep regardless of distance, up to half of the step limit.</param>
     public WorkflowRun Around(JobId job, Func<JobId, bool> isImportant)
     {
         var all = Workflow(job).ToList();
@@ -49,7 +49,7 @@ public sealed class JobChains(Func<JobId, JobView?> find)
         return new WorkflowRun([.. steps], all.Count - kept.Count);
     }
 
-    /// <summary>A recorded reason, without the name of an upstream job that is not seen.</summary>
+    /// <summary>Removes the name of an upstream job that the user cannot see from a recorded reason.</summary>
     public string Redact(string reason) => StoredReason.UpstreamJob(reason) is { } upstream && !IsSeen(upstream)
         ? "an upstream job outside your label scope did not succeed"
         : reason;
@@ -60,10 +60,10 @@ public sealed class JobChains(Func<JobId, JobView?> find)
         Attempts = [.. run.Attempts.Select(one => one.Result is { } result ? one with { Result = result with { Reason = Redact(result.Reason) } } : one)],
     };
 
-    /// <summary>The length of the longest way to it.</summary>
+    /// <summary>The length of the longest dependency path to the job.</summary>
     public int DepthOf(JobId job)
     {
-        // Without recursion, since a chain may be thousands long; and a picture that is taken during edits may show a circle.
+        // Iterative, because a chain may have thousands of jobs, and a read model taken during edits may contain a dependency cycle.
         var (open, entered) = (new Stack<JobId>([job]), new HashSet<JobId>());
         while (open.TryPeek(out var top))
         {

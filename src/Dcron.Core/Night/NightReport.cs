@@ -3,21 +3,21 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Night;
 
-/// <summary>What became of all due times of a window, and why.</summary>
-/// <param name="Steps">The same counts over time, oldest first.</param>
-/// <param name="Groups">What needs a look first; at most <see cref="MaxGroups"/>.</param>
-/// <param name="Notes">What the counts or the groups leave out, in sentences.</param>
-/// <param name="IsComplete">False: some jobs could not be counted.</param>
+/// <summary>The outcomes of all due times in a time window, with their causes.</summary>
+/// <param name="Steps">The counts per time bucket, oldest first.</param>
+/// <param name="Groups">Groups that need attention come first. At most <see cref="MaxGroups"/>.</param>
+/// <param name="Notes">Sentences that explain what the counts or groups omit.</param>
+/// <param name="IsComplete">False if some jobs could not be counted.</param>
 public sealed record NightReport(
     NightQuestion Question, NightCounts Counts, ImmutableArray<NightStep> Steps, ImmutableArray<NightGroup> Groups,
     ImmutableArray<string> Notes, bool IsComplete)
 {
     public const int MaxGroups = 50;
 
-    /// <summary>Groups that need attention and other alerts, including those that are not listed.</summary>
+    /// <summary>The number of problems: groups that need attention plus other alerts, including unlisted ones.</summary>
     public int Causes { get; init; }
 
-    /// <summary>Those of <see cref="Causes"/> whose jobs have succeeded since, or whose alerts have resolved.</summary>
+    /// <summary>How many of <see cref="Causes"/> have since recovered, because their jobs succeeded or their alerts resolved.</summary>
     public int Recovered { get; init; }
 
     /// <summary>At most <see cref="MaxGroups"/>.</summary>
@@ -37,7 +37,7 @@ public sealed record NightReport(
     };
 }
 
-/// <summary>Due times by their fate.</summary>
+/// <summary>The number of due times per outcome.</summary>
 public sealed class NightCounts
 {
     private readonly long[] counts = new long[(int)Fate.Unknown + 1];
@@ -46,7 +46,7 @@ public sealed class NightCounts
 
     public long this[Fate fate] => counts[(int)fate];
 
-    /// <summary>The first three always, the others where there are any.</summary>
+    /// <summary>The first three outcomes always, and the others if their count is not zero.</summary>
     public IEnumerable<Fate> Told => Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
 
     public override string ToString() => string.Join(", ", Told.Select(fate => $"{this[fate]:N0} {fate.Word()}").Prepend($"{Due:N0} scheduled"));
@@ -56,30 +56,30 @@ public sealed class NightCounts
 
 public sealed record NightStep(DateTimeOffset From, NightCounts Counts);
 
-/// <summary>All due times that one cause has touched.</summary>
+/// <summary>All due times affected by one cause.</summary>
 /// <param name="Cause">A line of output, or the recorded reason; may be empty.</param>
-/// <param name="Roots">Where it began. The first stands for all: it kept most from running, and is the latest of those.</param>
-/// <param name="Downstream">What did not run because of them, the nearest first.</param>
+/// <param name="Roots">The root failures. The first represents the group: it is the latest of those that blocked the most runs.</param>
+/// <param name="Downstream">The due times that the roots blocked, nearest first.</param>
 public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, ImmutableArray<DueFate> Downstream)
 {
-    /// <summary>So many due times are run again at once.</summary>
+    /// <summary>The maximum number of due times in one rerun request.</summary>
     public const int MaxReruns = 1000;
 
     public DueFate Root => Roots[0];
 
     public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
 
-    /// <summary>The due times from which the rest can be run: of each job the latest, as many as its followers remember.</summary>
+    /// <summary>The roots to rerun: the latest of each job, up to the number of missed due times that dependent jobs retain.</summary>
     public ImmutableArray<ExecutionId> Reruns =>
         field.IsDefault ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.Place)] : field;
 
-    /// <summary>What waits for the latest roots. Unlike <see cref="Downstream"/>, it includes steps that are counted under another failed parent.</summary>
+    /// <summary>Steps waiting for the latest roots. Unlike <see cref="Downstream"/>, it includes steps counted under another failed parent.</summary>
     public ImmutableArray<DueFate> Blocked { get; init; } = [];
 
     /// <summary>Failures with another cause that <see cref="Blocked"/> also waits for, such as the second branch of a diamond.</summary>
     public ImmutableArray<DueFate> OtherBlockers { get; init; } = [];
 
-    /// <summary>All that must run again for the blocked steps to run.</summary>
+    /// <summary>All executions that must be rerun for the blocked steps to run.</summary>
     public IEnumerable<ExecutionId> Repairs => Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.Place)).Take(MaxReruns);
 
     /// <summary>The jobs that did not run as a result.</summary>
@@ -87,15 +87,15 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
 
     public bool NeedsLook => Root.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut) || !Downstream.IsEmpty;
 
-    /// <summary>For the due time of <see cref="Root"/>.</summary>
+    /// <summary>The workflow run at the due time of <see cref="Root"/>.</summary>
     public WorkflowRun Workflow { get; init; } = WorkflowRun.None;
 
     public ImmutableArray<ChainStep> Chain => Workflow.Steps;
 
-    /// <summary>Of <see cref="Root"/>; null: it has not run, or not failed.</summary>
+    /// <summary>Compares <see cref="Root"/> with the last successful run. Null if it did not run or did not fail.</summary>
     public RunComparison? Comparison { get; init; }
 
-    /// <summary>What has happened to the job of <see cref="Root"/> since, in sentences; may be empty.</summary>
+    /// <summary>Sentences about later events of the job of <see cref="Root"/>. May be empty.</summary>
     public string Since { get; init; } = "";
 
     internal static IEnumerable<DueFate> Latest(IEnumerable<DueFate> roots) =>
@@ -103,8 +103,8 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
 }
 
 /// <summary>Jobs that are connected by dependencies, for one due time.</summary>
-/// <param name="Steps">In run order. Empty: the job has no upstream or dependent jobs.</param>
-/// <param name="Omitted">Jobs beyond <see cref="MaxSteps"/>.</param>
+/// <param name="Steps">In run order. Empty if the job has no upstream or dependent jobs.</param>
+/// <param name="Omitted">The number of jobs beyond <see cref="MaxSteps"/>.</param>
 public sealed record WorkflowRun(ImmutableArray<ChainStep> Steps, int Omitted)
 {
     public const int MaxSteps = 30;
@@ -113,7 +113,7 @@ public sealed record WorkflowRun(ImmutableArray<ChainStep> Steps, int Omitted)
 }
 
 /// <param name="Depth">Steps of one depth do not wait for each other.</param>
-/// <param name="Due">Null: the chain has not reached it.</param>
+/// <param name="Due">Null if the workflow has not reached this step.</param>
 public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
 {
     /// <summary>The upstream jobs that the reader may see.</summary>

@@ -3,12 +3,12 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Night;
 
-/// <summary>Counts the due times of a window, and keeps those of which there is more to say than their number.</summary>
+/// <summary>Counts the due times in a window, and collects those that the report describes individually.</summary>
 public sealed class NightTally
 {
     private const int MaxSteps = 64;
 
-    // What began a moment ago is no news.
+    // An execution is reported as notable only after it has been open this long.
     private static readonly TimeSpan LongOpen = TimeSpan.FromMinutes(15);
     private static readonly int[] StepMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440];
 
@@ -21,7 +21,7 @@ public sealed class NightTally
         (this.question, this.now) = (question, now);
         var (from, length) = (question.Window.From, question.Window.To - question.Window.From);
         step = TimeSpan.TicksPerMinute * StepMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxSteps, 7 * 1440);
-        // Steps begin at round times of the reader's clock.
+        // Steps are aligned to round times in the report's time zone.
         var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % step));
         var count = 1 + (int)(Math.Max(0, (question.Window.Through - first).Ticks) / step);
         Steps = [.. Enumerable.Range(0, count).Select(i => new NightStep(first.AddTicks(i * step), new NightCounts()))];
@@ -31,10 +31,10 @@ public sealed class NightTally
 
     public ImmutableArray<NightStep> Steps { get; }
 
-    /// <summary>Also of jobs that are not asked about, which may be the cause for one that is.</summary>
+    /// <summary>Due times to describe individually. Includes jobs outside the query, because they may have blocked a job within it.</summary>
     public List<DueFate> Notable { get; } = [];
 
-    /// <summary>Jobs with due times that are older than what their history keeps.</summary>
+    /// <summary>Jobs with due times older than their history retention.</summary>
     public SortedSet<JobId> Trimmed { get; } = [];
 
     /// <summary>Jobs that could not be counted.</summary>

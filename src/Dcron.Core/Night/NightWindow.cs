@@ -4,9 +4,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Night;
 
-/// <summary>A time of the past: the due times at <paramref name="From"/> and later, and before <paramref name="To"/>.</summary>
-/// <param name="Title">What it was called, such as <c>Since Friday</c>.</param>
-/// <param name="Zone">In which it was meant, and in which its times are told.</param>
+/// <summary>A past time range, from <paramref name="From"/> (inclusive) to <paramref name="To"/> (exclusive).</summary>
+/// <param name="Title">The display name, such as <c>Since Friday</c>.</param>
+/// <param name="Zone">The time zone in which the range is parsed and its times are shown.</param>
 public sealed record NightWindow(string Title, DateTimeOffset From, DateTimeOffset To, TimeZoneInfo Zone)
 {
     public const string Default = "last night";
@@ -16,13 +16,13 @@ public sealed record NightWindow(string Title, DateTimeOffset From, DateTimeOffs
 
     private const int MaxLength = 100;
 
-    /// <summary>The whole second before the first due time that counts.</summary>
+    /// <summary>The whole second before the first possible due time in the range.</summary>
     public DateTimeOffset After => JobState.WholeSecond(From.AddTicks(-1));
 
-    /// <summary>The last due time that counts.</summary>
+    /// <summary>The last possible due time in the range.</summary>
     public DateTimeOffset Through => JobState.WholeSecond(To.AddTicks(-1));
 
-    /// <summary>Words that mean the same on any day and in any zone, for links.</summary>
+    /// <summary>The range as absolute UTC timestamps, for links.</summary>
     public string Exact => $"{Instants.Text(From)} to {Instants.Text(To)}";
 
     public string Span => $"{Tell(From)} to {Tell(To)}, {Zone.Id}";
@@ -54,15 +54,15 @@ public sealed record NightWindow(string Title, DateTimeOffset From, DateTimeOffs
     }
 }
 
-/// <summary>Which due times a report is about. What is null does not matter.</summary>
+/// <summary>Selects the due times of a run report. A null filter matches everything.</summary>
 public sealed record NightQuestion(NightWindow Window)
 {
     public JobLabel? Label { get; init; }
 
-    /// <summary>Name or e-mail address, whatever its case.</summary>
+    /// <summary>Name or email address, case-insensitive.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Label and owner; empty: it is about all jobs.</summary>
+    /// <summary>The label and owner filters as text. Empty if the report covers all jobs.</summary>
     public string Scope => string.Join(", ", new[] { Label?.ToString(), Owner }.OfType<string>());
 
     public bool Covers(JobDefinition job) => Label?.IsOn(job) != false && (Owner is null || IsOwner(job.Owner.Name) || IsOwner(job.Owner.Email));

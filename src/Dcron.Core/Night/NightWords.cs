@@ -1,6 +1,6 @@
 namespace Dcron.Core.Night;
 
-/// <summary>The sentences that page, letter and command line share. Names of jobs stand in backticks.</summary>
+/// <summary>Report sentences shared by the web UI, the email digest and the CLI. Job names are in backticks.</summary>
 public static class NightWords
 {
     private const int MaxNamed = 4;
@@ -41,7 +41,7 @@ public static class NightWords
         return $"{Names(group.Jobs)} {verb}" + (group.Roots.Length > group.Jobs.Length ? $" ({group.Roots.Length:N0} scheduled runs)" : "");
     }
 
-    /// <summary>Such as <c>So `load` and `report` did not run.</c> Empty: nothing hung on it.</summary>
+    /// <summary>Such as <c>As a result, `load` and `report` did not run.</c> Empty if no job was blocked.</summary>
     public static string Consequence(this NightGroup group)
     {
         List<JobId> jobs = [.. group.Downstream.Select(due => due.Job).Distinct()];
@@ -65,7 +65,7 @@ public static class NightWords
         var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause
             ? $" · {StoredReason.Display(entry.Reason)}"
             : "";
-        // Else a second try that fails at once would look as if the button had done nothing.
+        // Without the rerun time, a rerun that fails immediately would look as if it had never started.
         var again = group.Root is { IsRerun: true, Entry.StartedAt: { } at } ? $" · rerun {window.Tell(at)}" : "";
         return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
     }

@@ -6,7 +6,7 @@ using Dcron.Core.Jobs;
 namespace Dcron.Core.Night;
 
 /// <summary>Alerts of one kind and cause that the outcomes in a run report do not show, such as a missed deadline of a run that succeeded.</summary>
-/// <param name="IsFiring">False: they have resolved since.</param>
+/// <param name="IsFiring">False if the alerts have since resolved.</param>
 public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, string Cause, bool IsFiring)
 {
     /// <summary>With job names in backticks, as in <see cref="NightWords"/>.</summary>
@@ -20,8 +20,8 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
         _ => AlertWords.Headline(new Alert(Kind, "", default, ""), NightWords.Names(Jobs), isPlural: Jobs.Length > 1),
     };
 
-    /// <param name="history">Alerts of any jobs and times, the latest first.</param>
-    /// <param name="groups">Their failures and skips are not repeated.</param>
+    /// <param name="history">Alerts of all jobs and times, latest first.</param>
+    /// <param name="groups">Failures and skips in these groups are not reported again.</param>
     public static List<ReportedAlert> Of(IEnumerable<JobView> jobs, IEnumerable<Alert> history, IEnumerable<NightGroup> groups, NightWindow window)
     {
         var explained = groups.Where(group => group.NeedsLook).SelectMany(group => group.Roots.Concat(group.Downstream))
@@ -33,7 +33,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             var name = job.Definition.Name;
             var open = job.Alerts.Where(alert => alert.At < window.To).Select(a => new Alert(AlertWords.KindOf(a.Kind), name.Value, a.At, a.Cause)).ToList();
 
-            // A job that failed has usually missed its deadline too, which is no second problem.
+            // A failed job has usually missed its deadline too. Do not count that as a second problem.
             bool IsNews(Alert alert) =>
                 !explained.Contains(name) || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort or AlertKind.Paused;
             firing.AddRange(open.Where(IsNews));

@@ -7,7 +7,7 @@ namespace Dcron.Core.Night;
 /// <summary>Decides when a workflow is ready for the rerun of its next due time. It uses only the jobs' state, so it also sees another node's reruns.</summary>
 public static class RerunOrder
 {
-    /// <summary>How long to wait for a step that should follow. It never does if the job no longer remembers that due time.</summary>
+    /// <summary>How long to wait for a dependent step to start. It never starts if its job has forgotten that due time.</summary>
     public static readonly TimeSpan HandOver = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether every job of the workflow has finished all due times before this one.</summary>
@@ -21,7 +21,7 @@ public static class RerunOrder
     public static bool WouldOverlap(JobView job, DateTimeOffset now) =>
         job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace && job.Open.Any(open => open.Id.Due <= now);
 
-    // Between the end of a parent and the start of its follower, nothing is open.
+    // No execution is open between the end of a parent and the start of its dependent job.
     private static bool IsAboutToStart(JobView job, Dictionary<JobId, JobView> jobs, DateTimeOffset before, DateTimeOffset now)
     {
         if (job.Definition.Schedule is not AfterSchedule after) return false;

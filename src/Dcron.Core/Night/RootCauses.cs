@@ -5,22 +5,22 @@ using Dcron.Core.Rules;
 namespace Dcron.Core.Night;
 
 /// <summary>Why a due time went wrong.</summary>
-/// <param name="IsShared">Other jobs that say the same have the same trouble, which is not so for "exit code 1".</param>
+/// <param name="IsShared">Whether the same text from other jobs implies the same cause. That is not true of "exit code 1".</param>
 public sealed record Diagnosis(string Text, bool IsShared)
 {
-    /// <param name="attempt">The one that decided, with its output.</param>
-    /// <param name="isHttp">Its output is an answer, whose last line says nothing.</param>
+    /// <param name="attempt">The attempt that determined the outcome, with its output.</param>
+    /// <param name="isHttp">The output is an HTTP response, so its last line does not indicate the cause.</param>
     public static Diagnosis Of(AttemptView attempt, bool isHttp) =>
         !isHttp && OutputLines.Cause(OutputLines.Of(attempt.Output)) is { } line
             ? new Diagnosis(line, IsShared: !CauseExtractor.IsTrailer(line))
             : new Diagnosis(attempt.Reason, IsShared: attempt.Result?.ExitCode is null);
 }
 
-/// <summary>Follows what did not run up its chain, and puts together what began for the same reason.</summary>
+/// <summary>Traces blocked due times to their upstream failures, and groups failures with the same cause.</summary>
 public static class RootCauses
 {
     /// <summary>Failures first, ordered by the number of jobs that they block and then by the number of jobs that failed.</summary>
-    /// <param name="diagnose">Null: no more is known than the recorded reason.</param>
+    /// <param name="diagnose">Returns null if only the recorded reason is known.</param>
     public static List<NightGroup> Of(IReadOnlyList<DueFate> notable, JobChains chains, Func<DueFate, Diagnosis?> diagnose)
     {
         var known = new Dictionary<(JobId, DateTimeOffset), DueFate>(notable.Count);
@@ -46,7 +46,7 @@ public static class RootCauses
             _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)),
         };
 
-        // Skips behind different runs of a job form one group, so it must not blame one run for all of them.
+        // Skips caused by different runs of a job form one group, so its cause must not name a single run.
         string CauseOf(IEnumerable<DueFate> roots)
         {
             var cause = Diagnose(roots.First()).Text;
@@ -57,10 +57,10 @@ public static class RootCauses
         (string, bool, string, JobId?) KeyOf(DueFate root)
         {
             var (text, isShared) = Diagnose(root);
-            // A mark's text is a person's own, so nothing in it is noise.
+            // A mark's note is written by a user, so it is compared verbatim.
             if (root.Fate == Fate.Marked) return (NightWords.State(root), false, text, null);
 
-            // The shape ignores digits, which would blame web1 for the silence of web2.
+            // The normalized shape ignores digits, which would group reasons about web1 with those about web2.
             if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text)) return (NightWords.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
                 shapes[(root.Job, text)] = shape = OutputLines.Shape(text.Replace($"'{root.Job}'", "", StringComparison.Ordinal));
@@ -70,7 +70,7 @@ public static class RootCauses
 
     private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
 
-    // Down through the steps that were skipped, and from these up again to every failure that they wait for.
+    // Walks down through the skipped steps, then up from them to every failure that they wait for.
     private static NightGroup WithBlocked(NightGroup group, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
     {
         var (blocked, others) = (new List<DueFate>(), new List<DueFate>());
@@ -89,7 +89,7 @@ public static class RootCauses
         return blocked.Count == 0 ? group : group with { Blocked = [.. blocked], OtherBlockers = [.. others] };
     }
 
-    // The reason names what began it at the time. Where that has been mended since, what is still broken before the job is the cause now.
+    // The reason names the original cause. If that has since been repaired, the cause is an upstream job that is still failing.
     private static DueFate RootOf(DueFate due, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
     {
         if (!due.IsDownstream) return due;

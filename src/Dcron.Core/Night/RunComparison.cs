@@ -4,33 +4,33 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Night;
 
-/// <summary>One thing as the last good run had it, and as the failed one has.</summary>
+/// <summary>One property's value in the last successful run and in the failed run.</summary>
 public sealed record Difference(string What, string Before, string After);
 
-/// <summary>What is different about a failed run from the last good one.</summary>
-/// <param name="LastGood">Null: none is recorded before it.</param>
-/// <param name="Same">What was compared and is not different.</param>
-/// <param name="Lines">The first lines that the good run did not write; without a good run, the last lines.</param>
+/// <summary>How a failed run differs from the last successful one.</summary>
+/// <param name="LastGood">Null if no earlier successful run is recorded.</param>
+/// <param name="Same">Names of the compared properties that are unchanged.</param>
+/// <param name="Lines">The first output lines that the successful run did not write, or the last lines if there is no successful run.</param>
 public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Difference> Differences, ImmutableArray<string> Same, ImmutableArray<string> Lines)
 {
     public const string Revision = "Revision";
 
     private const int MaxLines = 6;
 
-    /// <summary>The fields of the job that the two revisions have differently, as far as both are kept.</summary>
+    /// <summary>Job fields that differ between the two revisions, if both are still stored.</summary>
     public ImmutableArray<Difference> Edits { get; init; } = [];
 
-    /// <summary>Who made the edits, as far as the audit knows.</summary>
+    /// <summary>Authors of the edits, if the audit log has them.</summary>
     public ImmutableArray<string> Authors { get; init; } = [];
 
-    /// <summary>When the revision of the failed run was made; null: not known, or it is that of the good one.</summary>
+    /// <summary>When the failed run's revision was saved. Null if unknown, or if both runs have the same revision.</summary>
     public DateTimeOffset? EditedAt { get; init; }
 
     public string Title => LastGood is null ? "No earlier successful run is recorded" : "Changes since the last successful run";
 
     public string LinesTitle => LastGood is null ? "Last lines of output" : "First new lines of output";
 
-    /// <summary>Such as <c>edited by Ada, Thu 24 Dec 17:42</c>; empty: neither is known.</summary>
+    /// <summary>Such as <c>edited by Ada, Thu 24 Dec 17:42</c>. Empty if neither author nor time is known.</summary>
     public string Edited(NightWindow window) => (Authors.IsEmpty, EditedAt) switch
     {
         (true, null) => "",
@@ -38,10 +38,10 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
         (false, var at) => $"edited by {string.Join(" and ", Authors)}{(at is null ? "" : $", {window.Tell(at.Value)}")}",
     };
 
-    /// <summary>Whether the lines say more than the cause, which has been read by then.</summary>
+    /// <summary>Whether the lines contain more than the cause, which is already displayed.</summary>
     public bool AddsTo(string cause) => Lines.Any(line => line.Trim() != cause);
 
-    /// <summary>Both with their output.</summary>
+    /// <summary>Compares two runs. Both must include their output.</summary>
     public static RunComparison Of(ExecutionView failed, ExecutionView? good)
     {
         var now = Deciding(failed);
@@ -54,11 +54,11 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
             new("Arguments", Given(good), Given(failed)),
             new(Revision, good.Revision.ToString(), failed.Revision.ToString()),
         ];
-        // The job's own may be what was edited.
+        // Do not report the arguments as unchanged, because the edit may have changed the job's default arguments.
         if (good.Revision != failed.Revision && all[1].Before == all[1].After) all.RemoveAt(1);
         if ((Length(then), Length(now)) is ({ } was, { } took))
         {
-            // No two runs take the same time.
+            // Durations always vary, so small differences are ignored.
             var isAlike = Math.Abs(took - was) < Math.Max(1, was / 4);
             all.Insert(1, new Difference("Duration", Tell(was), Tell(isAlike ? was : took)));
         }
@@ -70,7 +70,7 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
             [.. OutputLines.New(lines, OutputLines.Of(then.Output)).Take(MaxLines)]);
     }
 
-    /// <summary>The last attempt that ended as the execution did, on that node if there is one.</summary>
+    /// <summary>The last attempt with the execution's outcome, preferably on the given node.</summary>
     public static AttemptView? Deciding(ExecutionView run, string? node = null) =>
         run.Attempts.Where(attempt => attempt.Result?.Outcome == run.Outcome).MaxBy(attempt => (attempt.Id.Node == node, attempt.Id.Number));
 

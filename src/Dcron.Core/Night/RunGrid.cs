@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Night;
 
-/// <param name="Cells">One per column. Null: the job was not due then, or its workflow has not reached it.</param>
+/// <param name="Cells">One per column. A cell is null if the job was not due then, or its workflow has not reached it.</param>
 public sealed record RunGridRow(JobId Job, ImmutableArray<DueFate?> Cells);
 
-/// <summary>Jobs by their latest due times.</summary>
+/// <summary>A grid of outcomes, with a row per job and a column per recent due time.</summary>
 /// <param name="Columns">Newest first.</param>
 /// <param name="HasOlder">There are due times before the last column.</param>
 public sealed record RunGrid(ImmutableArray<DateTimeOffset> Columns, ImmutableArray<RunGridRow> Rows, bool HasOlder)

@@ -3,7 +3,7 @@ using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.Night;
 
-/// <summary>Reads what people call a time of the past, in lower case and with single blanks. An instant is a stretch without length.</summary>
+/// <summary>Parses a natural-language past time range, given in lower case with single spaces. An instant is an empty range.</summary>
 internal sealed class WindowWords(DateTimeOffset now, TimeZoneInfo zone)
 {
     private static readonly TimeOnly Dusk = new(18, 0);
@@ -21,7 +21,7 @@ internal sealed class WindowWords(DateTimeOffset now, TimeZoneInfo zone)
             .Split(Until, StringSplitOptions.None);
         if (ends.Length > 2 || One(ends[0]) is not var (from, to)) return null;
         if (ends.Length == 1) return (from, from == to || text.Split(' ')[0] is "since" or "from" ? now : to);
-        // A time of day or a weekday at the end is the first one after the beginning.
+        // A time of day or weekday as the end of the range means its first occurrence after the start.
         var local = TimeZoneInfo.ConvertTime(from, zone).DateTime;
         var days = Clock(ends[1]) is not null ? 1 : Weekday(ends[1].Split(' ')[0]) is not null ? 7 : 0;
         var anchor = days == 0 ? now : At(DateOnly.FromDateTime(local).AddDays(days), TimeOnly.FromDateTime(local));
@@ -90,7 +90,7 @@ internal sealed class WindowWords(DateTimeOffset now, TimeZoneInfo zone)
         _ => TimeOnly.TryParseExact(text, ClockForms, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null,
     };
 
-    // What is far too long is cut to what is just too long, so that it can be taken from now.
+    // Caps the duration above the allowed maximum, so that it is still rejected but subtracting it from now cannot overflow.
     private static TimeSpan? Length(string text)
     {
         var words = text.Split(' ');

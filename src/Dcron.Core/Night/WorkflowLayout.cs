@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Night;
 
-/// <summary>A place in a layer of a drawn graph.</summary>
-/// <param name="Step">Null: the edges of <paramref name="Job"/> pass through here, on their way to a later layer.</param>
+/// <summary>A position in one layer of a workflow graph.</summary>
+/// <param name="Step">Null if the slot only carries the edges of <paramref name="Job"/> to a later layer.</param>
 public sealed record GraphSlot(JobId Job, ChainStep? Step)
 {
     /// <summary>Its share of the layer, relative to the other slots.</summary>
@@ -13,13 +13,13 @@ public sealed record GraphSlot(JobId Job, ChainStep? Step)
 /// <summary>An edge between two adjacent layers. Positions run from 0 to 100 along a layer.</summary>
 public sealed record GraphEdge(JobId Parent, double From, double To);
 
-/// <param name="Edges">Those that arrive from the previous layer.</param>
+/// <param name="Edges">The edges that arrive from the previous layer.</param>
 public sealed record GraphLayer(ImmutableArray<GraphSlot> Slots, ImmutableArray<GraphEdge> Edges);
 
 /// <summary>Lays a workflow out in layers, so that no edge runs behind a step.</summary>
 public static class WorkflowLayout
 {
-    /// <param name="steps">Edges to parents that are not among them are omitted.</param>
+    /// <param name="steps">Edges to parents outside this list are omitted.</param>
     public static List<GraphLayer> Of(IReadOnlyList<ChainStep> steps)
     {
         var layers = new List<GraphLayer>();
