@@ -68,7 +68,12 @@ public static class RootCauses
         }
     }
 
-    private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
+    private static int Rank(NightGroup group)
+    {
+        if (group.Root.IsBad) return 0;
+        if (group.NeedsLook) return 1;
+        return group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
+    }
 
     // Walks down through the skipped steps, then up from them to every failure that they wait for.
     private static NightGroup WithBlocked(NightGroup group, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
