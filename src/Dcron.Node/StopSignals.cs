@@ -4,10 +4,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>
-/// What the system tells this process to do, heard for as long as it lives: a node that joins its cluster again has no host for a moment,
-/// and whoever stops it then means the process.
-/// </summary>
+/// <summary>Handles stop signals for the lifetime of the process, including the moment when a rejoining node has no host.</summary>
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource told;
@@ -24,7 +21,7 @@ internal sealed class StopSignals : IDisposable
         if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, Restart)];
     }
 
-    /// <summary>Cancelled: the process is to end.</summary>
+    /// <summary>Canceled when the process must stop.</summary>
     public CancellationToken Told => told.Token;
 
     /// <summary>The stop came from SIGUSR2, so a new process is about to replace this one.</summary>

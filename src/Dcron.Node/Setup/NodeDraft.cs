@@ -15,8 +15,8 @@ using Dcron.Storage.Managed;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>What <c>init</c>, <c>join</c> and <c>admin-token</c> are called with.</summary>
-/// <param name="Options">Each <c>path=value</c>.</param>
+/// <summary>The arguments of <c>init</c>, <c>join</c> and <c>admin-token</c>.</summary>
+/// <param name="Options">Settings in <c>path=value</c> form.</param>
 internal sealed record SetupCall(string[] Files, string[] Options, string[] Addresses, IDictionary Environment, TextWriter Out, TimeProvider Clock)
 {
     /// <summary>The caller starts the node, so the user needs no next steps.</summary>
@@ -30,7 +30,7 @@ internal sealed class NodeDraft
     private const string InsecureKey = "dcron.security.allow-insecure";
     private const string OrphansKey = "dcron.executor.orphans";
 
-    // A new node gets other values than the defaults for these, so a file that asks for the default has made a choice.
+    // New nodes override the defaults of these keys, so keep a file's value even if it equals the default.
     private static readonly string[] ChosenForNewNodes = [OrphansKey, InheritedVariables.Key];
 
     private readonly SetupCall call;
@@ -50,13 +50,13 @@ internal sealed class NodeDraft
 
     public string DataDir { get; }
 
-    /// <summary>What its certificate is to name; the first is told to others.</summary>
+    /// <summary>The hosts to put in the node's certificate. The first is the advertised address.</summary>
     public ImmutableArray<string> Hosts { get; private set; } = [];
 
-    /// <summary>Null: nobody has chosen any.</summary>
+    /// <summary>Null if no roles are configured.</summary>
     public ImmutableArray<string>? Roles => settings.Find(TrustSettings.RolesKey)?.List;
 
-    /// <summary>How to start the node, for people.</summary>
+    /// <summary>The command that starts the node, for display.</summary>
     public string StartLine => DataDir == ServiceUnit.DataDir ? "systemctl start dcrond" : $"dcrond --config {Quoted(NodeFile.In(DataDir))}";
 
     public static string Quoted(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
@@ -75,7 +75,7 @@ internal sealed class NodeDraft
         }
     }
 
-    /// <summary>The credentials of the node that is set up in this folder; null: there is none.</summary>
+    /// <summary>Returns the credentials of the node in the data directory, or null if none is set up.</summary>
     public NodeCredentials? FindNode()
     {
         if (NodeFile.IsIn(DataDir)) return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
@@ -94,11 +94,11 @@ internal sealed class NodeDraft
 
     public void Set(string key, IEnumerable<string> list) => settings.Set(new Setting(key, null, [.. list], Origin));
 
-    /// <summary>Over the files, and under the environment and the options.</summary>
+    /// <summary>Adds settings that override the files but not the environment or the options.</summary>
     public void Take(IEnumerable<Setting> more) => settings.Set(more.Concat(overlays));
 
-    /// <summary>Sets where it listens and is reached.</summary>
-    /// <param name="otherwise">Its address where neither the call nor the settings name one.</param>
+    /// <summary>Sets the bind addresses and the advertised address.</summary>
+    /// <param name="otherwise">The address to use if neither the arguments nor the settings specify one.</param>
     public void Place(string otherwise)
     {
         string[] named = call.Addresses.Length > 0 ? call.Addresses : [NodeAddress.HostOf(settings) is var set && NodeAddress.IsHost(set) ? set : otherwise];
@@ -111,15 +111,15 @@ internal sealed class NodeDraft
 
         var address = Hosts[0] == "localhost" ? IPAddress.Loopback : IPAddress.TryParse(Hosts[0], out var parsed) ? parsed : null;
         var all = address?.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
-        // A name may mean loopback on its own machine, and the network elsewhere.
+        // A host name may resolve to loopback locally and to a network address elsewhere, so bind all interfaces for it.
         if (!Has(NodeAddress.BoundKey)) Set(NodeAddress.BoundKey, (address is not null && IsOfThisMachine(address) ? address : all).ToString());
         if (!Has("dcron.http.host")) Set("dcron.http.host", (address is not null && IPAddress.IsLoopback(address) ? address : all).ToString());
         if (NodeAddress.HostOf(settings) != Hosts[0]) Set(NodeAddress.PublicKey, Hosts[0]);
         if (Hosts.Length > 1) Set(TrustSettings.AddressesKey, Hosts.Skip(1));
     }
 
-    /// <summary>The node that these settings make, but for its certificate and its seeds.</summary>
-    /// <exception cref="ConfigException">They are wrong.</exception>
+    /// <summary>Builds the node's configuration, without its certificate and seeds.</summary>
+    /// <exception cref="ConfigException">The settings are invalid.</exception>
     public NodeConfig Read()
     {
         var config = NodeConfig.Of([.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)], isDraft: true);
@@ -130,8 +130,8 @@ internal sealed class NodeDraft
     public static TrustedNode NodeOf(NodeConfig config, ECDsa key) =>
         new(config.Name, NodeKeys.Of(key), config.Roles, config.RemotingAddress, config.HttpsAddress);
 
-    /// <summary>Writes all. What an attempt leaves that is cut short counts for nothing without node.conf, and the next one sets it aside.</summary>
-    /// <returns>What to tell about the store; null: nothing.</returns>
+    /// <summary>Writes all files, with node.conf last. Files from an interrupted attempt have no effect, and the next attempt moves them aside.</summary>
+    /// <returns>A message about the store, or null if there is none.</returns>
     public string? Commit(NodeConfig config, Issued issued, ECDsa key, string? storeGrant)
     {
         var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.In(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
@@ -163,11 +163,11 @@ internal sealed class NodeDraft
         NodeFile.Write(DataDir, settings);
     }
 
-    // The jobs of an existing node may depend on its environment. Every executor keeps a file of starts.
+    // The jobs of an existing node may depend on its environment. Every executor creates a .starts file.
     private bool HasRunBefore() =>
         Directory.Exists(DataDir) && (Directory.EnumerateFiles(DataDir, "*.starts").Any() || File.Exists(Path.Combine(DataDir, "journal.db")));
 
-    /// <summary>What whoever sets up a node should know of the account that they do it with.</summary>
+    /// <summary>Warns if jobs that run as the current user could read the cluster's keys.</summary>
     public void TellOfAccount(NodeConfig config)
     {
         if (!config.Has(NodeRoles.Scheduler) || !config.Has(NodeRoles.Executor) || Has("dcron.executor.allow.users")) return;

@@ -14,7 +14,7 @@ internal static class NodeFileRestore
     private const string HttpHostKey = "dcron.http.host";
 
     /// <summary>Rebuilds a missing file from <c>trust</c>, and applies <c>--address</c>. Otherwise it changes nothing.</summary>
-    /// <exception cref="StartException">The data folder is not that of a scheduler node, or the address is not this machine's.</exception>
+    /// <exception cref="StartException">The data directory is not a scheduler node's, or the address is not local.</exception>
     public static async Task RunAsync(SetupCall call, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
@@ -37,7 +37,7 @@ internal static class NodeFileRestore
         draft.Place(previous.Host);
         if (!bindsElsewhere) await InitVerb.CheckAddressAsync(draft.Hosts[0], cancel);
         var config = draft.Read();
-        // Refuses a node of another store before anything is written.
+        // Throws before anything is written if the node does not use the managed etcd.
         ManagedEtcdSettings.Of(config.Storage);
         if (hasFile) File.Copy(NodeFile.In(draft.DataDir), $"{NodeFile.In(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         draft.WriteSettings(config, own.Cluster.Id);

@@ -4,7 +4,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>The options by which <c>dcrond</c> and its verbs are told a node's settings.</summary>
+/// <summary>The options that pass node settings to <c>dcrond</c> and its subcommands.</summary>
 internal sealed class NodeOptions
 {
     public Option<string[]> Config { get; } = new("--config", "-c")
@@ -25,7 +25,7 @@ internal sealed class NodeOptions
         HelpName = "FOLDER",
     };
 
-    /// <summary>An option that stands for a setting, as <c>--set</c> would have it.</summary>
+    /// <summary>Converts an option's value to <c>--set</c> syntax.</summary>
     public static string[] AsSetting(string key, string? value) => value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
 
     public string[] FilesOf(ParseResult parsed) => parsed.GetValue(Config) ?? [];

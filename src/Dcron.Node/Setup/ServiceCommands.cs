@@ -9,7 +9,7 @@ using Dcron.Node.Windows;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond service</c> and its verbs.</summary>
+/// <summary><c>dcrond service</c> and its subcommands.</summary>
 internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
 {
     private const int AccessDenied = 5, NoSuchService = 1060;
@@ -77,7 +77,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         await plan.ApplyAsync(output, cancel);
     }
 
-    /// <summary>Null: <c>init</c> or <c>join</c> has already set the node up.</summary>
+    /// <summary>Returns null if <c>init</c> or <c>join</c> has already set up the node.</summary>
     [SupportedOSPlatform("linux")]
     private ServiceChange? PlanSetup(ParseResult parsed, SystemdMachine machine)
     {

@@ -10,9 +10,9 @@ internal sealed record ServiceChange(string Description, Func<CancellationToken,
     });
 }
 
-/// <summary>The changes that a command shows, and then makes.</summary>
-/// <param name="Caveat">What to know before agreeing.</param>
-/// <param name="Result">What to tell afterwards.</param>
+/// <summary>The changes that a command previews and then applies.</summary>
+/// <param name="Caveat">A notice to show before the confirmation prompt.</param>
+/// <param name="Result">The message to show after the changes are applied.</param>
 internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string Caveat, string Result)
 {
     public async Task ShowAsync(TextWriter output)
@@ -22,7 +22,7 @@ internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string 
         await output.WriteLineAsync(Caveat);
     }
 
-    /// <exception cref="StartException">A change failed. The earlier ones stay.</exception>
+    /// <exception cref="StartException">A change failed. Earlier changes are not rolled back.</exception>
     public async Task ApplyAsync(TextWriter output, CancellationToken cancel)
     {
         foreach (var (index, change) in Changes.Index())

@@ -3,15 +3,15 @@ using Dcron.Core.Work;
 namespace Dcron.Node.Setup;
 
 /// <summary>What <c>service install</c> records in the unit file, so that <c>uninstall</c> can undo it. systemd ignores that section.</summary>
-/// <param name="Masked">The units of cron that it masked.</param>
-/// <param name="Stopped">Those of them that were running.</param>
+/// <param name="Masked">The cron units that the installation masked.</param>
+/// <param name="Stopped">The masked units that were running.</param>
 internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] Stopped)
 {
     public const string DataDir = "/var/lib/dcron";
 
     private const string Section = "[X-Dcron]";
 
-    /// <summary>Null: the file does not exist, or someone else wrote it.</summary>
+    /// <summary>Returns null if the file does not exist or was not written by <c>service install</c>.</summary>
     public static ServiceUnit? Read(string path)
     {
         var own = File.Exists(path) ? File.ReadLines(path).SkipWhile(line => line != Section).ToList() : [];

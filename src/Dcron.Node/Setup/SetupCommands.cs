@@ -7,7 +7,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>The verbs of <c>dcrond</c> that set a node up.</summary>
+/// <summary>The <c>dcrond</c> subcommands that set up a node.</summary>
 internal sealed class SetupCommands(NodeOptions options, IDictionary environment, TimeProvider clock)
 {
     private readonly Option<string[]> addresses = new("--address")

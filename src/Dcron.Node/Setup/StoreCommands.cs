@@ -11,7 +11,7 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
-/// <summary><c>dcrond store</c>: what is done with a store on the node's machine, where no API can be asked.</summary>
+/// <summary><c>dcrond store</c>: store operations that run on the node's machine and need no API.</summary>
 internal sealed class StoreCommands(NodeOptions options, IDictionary environment, TimeProvider clock)
 {
     private readonly Option<string> snapshot = new("--snapshot") { Description = "Recover from this snapshot instead of the member's data", HelpName = "FILE" };

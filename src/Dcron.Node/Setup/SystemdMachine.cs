@@ -13,7 +13,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
 
     public string Root => root;
 
-    /// <summary>Without the home directory and settings of the user who ran sudo.</summary>
+    /// <summary>A minimal environment for root, without the home directory and settings of the user who ran sudo.</summary>
     public Dictionary<string, string> RootEnvironment { get; } = new()
     {
         ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin",
@@ -26,21 +26,21 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
 
     public string PathOf(string absolute) => Path.Join(root, absolute.TrimStart('/'));
 
-    /// <summary>The properties of a unit, also of one that does not exist.</summary>
+    /// <summary>Returns a unit's properties, even if the unit does not exist.</summary>
     public async Task<ILookup<string, string>> ShowAsync(string unit)
     {
         var shown = await RunAsync(["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit], CancellationToken.None);
         return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
     }
 
-    /// <summary>Neither daemon runs a minute that begins during a handover, so one starts early in a minute.</summary>
+    /// <summary>Waits until early in a minute, because neither daemon runs a minute that begins during the handover.</summary>
     public async Task WaitForHandoverAsync(CancellationToken cancel)
     {
         while (clock.GetUtcNow().Second is < 3 or > 50) await Task.Delay(Second, clock, cancel);
     }
 
-    /// <returns>Its standard output.</returns>
-    /// <exception cref="IOException">It did not start, or failed.</exception>
+    /// <returns>The command's standard output.</returns>
+    /// <exception cref="IOException">The command did not start, or failed.</exception>
     public virtual async Task<string> RunAsync(string[] command, CancellationToken cancel)
     {
         var start = new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
@@ -59,8 +59,8 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
         }
     }
 
-    /// <summary>The API answers a moment after the service has started, and a script's next line does not wait. Without a token, root cannot ask.</summary>
-    /// <exception cref="IOException">It does not answer.</exception>
+    /// <summary>Waits for the API, which responds shortly after the service starts, so that a script can use it at once. Skipped if root has no token.</summary>
+    /// <exception cref="IOException">The API did not respond in time.</exception>
     public async Task WaitForApiAsync(string cli, CancellationToken cancel)
     {
         for (var triesLeft = 30; HasToken; triesLeft--)
@@ -77,7 +77,7 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
         }
     }
 
-    /// <summary>The node notices within seconds that cron has stopped. It may have no lines, so this gives up quietly.</summary>
+    /// <summary>Waits for the crontab jobs, which appear seconds after cron stops. Times out silently, because there may be none.</summary>
     public async Task WaitForLinesAsync(string cli, CancellationToken cancel)
     {
         for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--) await Task.Delay(Second, clock, cancel);

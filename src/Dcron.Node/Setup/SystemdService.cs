@@ -15,9 +15,9 @@ internal sealed class SystemdService(SystemdMachine machine)
 
     private static readonly string[] CronUnits = ["cron.service", "crond.service", "cronie.service"];
 
-    /// <summary>Repeating it completes an interrupted installation, or upgrades the programs.</summary>
-    /// <param name="setup">Null: the node is already set up.</param>
-    /// <exception cref="StartException">It would overwrite something, or this is not an archive.</exception>
+    /// <summary>Running the plan again completes an interrupted installation or upgrades the programs.</summary>
+    /// <param name="setup">The step that sets up the node, or null if it is already set up.</param>
+    /// <exception cref="StartException">The installation would overwrite a file, or the directory is not a Dcron archive.</exception>
     public async Task<ServicePlan> PlanInstallAsync(string archive, bool replacesCron, ServiceChange? setup)
     {
         var installed = ServiceUnit.Read(machine.PathOf(UnitFile));
@@ -114,7 +114,7 @@ internal sealed class SystemdService(SystemdMachine machine)
         return File.ReadAllLines(Path.Join(archive, Name));
     }
 
-    // The copy belongs to root, unlike an archive in a home directory.
+    // The copy is owned by root, unlike an archive in a home directory.
     private static void CopyOnce(string archive, string target)
     {
         if (Directory.Exists(target)) return;
@@ -129,14 +129,14 @@ internal sealed class SystemdService(SystemdMachine machine)
             Directory.CreateDirectory(to);
             File.SetUnixFileMode(to, Protected(from));
             foreach (var file in from.GetFiles()) file.CopyTo(Path.Join(to, file.Name)).UnixFileMode = Protected(file);
-            // A node that was tried out in the archive's directory has left this one.
+            // Skip the data directory left by a trial run in the archive's directory.
             foreach (var directory in from.GetDirectories().Where(directory => directory.Name != "data")) Copy(directory, Path.Join(to, directory.Name));
         }
 
         static UnixFileMode Protected(FileSystemInfo entry) => entry.UnixFileMode & Shared;
     }
 
-    // Whatever root's umask is.
+    // Sets the mode explicitly, so that root's umask has no effect.
     private static void CreateShared(string directory)
     {
         if (!Directory.Exists(directory)) Directory.CreateDirectory(directory).UnixFileMode = Shared;

@@ -20,7 +20,7 @@ internal sealed record CrontabArguments
           -h       show this help
         """;
 
-    /// <summary>The letter of <c>-e</c>, <c>-l</c> or <c>-r</c>. Null: install <see cref="File"/>.</summary>
+    /// <summary>The letter of <c>-e</c>, <c>-l</c> or <c>-r</c>, or null to install <see cref="File"/>.</summary>
     public char? Operation { get; private init; }
 
     public string File { get; private init; } = "-";

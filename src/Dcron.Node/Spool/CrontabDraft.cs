@@ -3,7 +3,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
 
-/// <summary>A crontab in a private temporary folder. Editors choose their syntax by its name.</summary>
+/// <summary>A crontab in a private temporary directory. The file is named "crontab" so that editors select the right syntax.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class CrontabDraft
 {
@@ -23,7 +23,7 @@ internal sealed class CrontabDraft
 
     public byte[] Read() => CrontabContent.Read(Path) ?? throw new CrontabException($"crontab: the editor removed {Path}. The crontab is unchanged.");
 
-    /// <returns>How the editor failed. Null: it succeeded.</returns>
+    /// <returns>An error message, or null if the editor succeeded.</returns>
     public string? Edit()
     {
         var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";

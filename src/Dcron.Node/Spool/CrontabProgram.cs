@@ -5,7 +5,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;
 
-/// <summary><c>dcrond</c> under the name <c>crontab</c>. Tools parse its messages and exit codes, so they are those of Debian's cron.</summary>
+/// <summary><c>dcrond</c> invoked as <c>crontab</c>. Its messages and exit codes match Debian's cron, because tools parse them.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class CrontabProgram(CrontabArguments arguments, Account caller, Account owner, SpoolAccess spool)
 {
@@ -17,7 +17,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
         """u8;
 
-    /// <summary>The runtime resolves the symbolic link, so only the kernel still has its name.</summary>
+    /// <summary>Reads the process name from the kernel, because the runtime resolves the symbolic link.</summary>
     public static bool IsCalled() => LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
 
     public static async Task<int> RunAsync(string[] args)
@@ -27,7 +27,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
             var caller = Account.FindNodesOwn() ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
             var arguments = CrontabArguments.Parse(args);
             var owner = arguments.User is not { } user ? caller : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
-            // The node knows a caller only by its id, and so would change the wrong crontab for a second name of that id.
+            // The node identifies callers by UID only, so it would change the wrong crontab for a second name with the same UID.
             if (caller.Uid != 0 && owner.Name != caller.Name) throw new CrontabException("must be privileged to use -u");
             SpoolAccess spool = caller.Uid == 0
                 ? request => Task.FromResult(FolderOf(SystemCron.Detect()).Perform(owner, request))
@@ -71,7 +71,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
     private async Task ReplaceAsync()
     {
-        // Asked before the input is read: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node was down at the start.
+        // Check before reading the input: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node was down at the start.
         var access = await spool(new(SpoolCode.Check));
         if (access.Code == SpoolCode.NotAllowed) throw Failure(access);
 
@@ -149,7 +149,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         SpoolCode.NotAllowed when caller.Uid == 0 => new($"The user {owner.Name} cannot use this program (crontab)"),
         SpoolCode.NotAllowed => new($"You ({owner.Name}) are not allowed to use this program (crontab)\nSee crontab(1) for more information"),
         SpoolCode.Failed => new($"crontab: {reply.Text}"),
-        // Ansible takes exit code 1 for an empty crontab.
+        // Not exit code 1, which Ansible interprets as an empty crontab.
         _ => new($"crontab: {reply.Text}", (int)NodeExitCode.Unreachable),
     };
 }

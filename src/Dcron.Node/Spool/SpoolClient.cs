@@ -19,7 +19,7 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
                 var reply = await TrySendAsync(request, timeout.Token);
                 if (reply is { Code: not SpoolCode.Busy }) return reply;
 
-                // Only a read waits for the node. Many scripts take a failed read for an empty crontab, so the write after it must fail too.
+                // Only reads wait for the node. Many scripts treat a failed read as an empty crontab, so the following write must fail too.
                 if (reply is null && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= RestartWait))
                     return new(SpoolCode.Unavailable, $"cannot reach dcrond at {path}. Your crontab is unchanged. Ask root to run: service dcrond start");
                 await Task.Delay(RetryDelay, clock, timeout.Token);
@@ -31,7 +31,7 @@ internal sealed class SpoolClient(string path, TimeProvider clock)
         }
     }
 
-    // Null: no node listens.
+    // Returns null if no node is listening.
     private async Task<SpoolMessage?> TrySendAsync(SpoolMessage request, CancellationToken cancel)
     {
         using var socket = SpoolServer.NewSocket();

@@ -5,7 +5,7 @@ using Dcron.Runners.Platform;
 namespace Dcron.Node.Spool;
 
 /// <summary>The users' crontabs and the rules for changing them. Used by the node, and by root's <c>crontab</c> command.</summary>
-/// <param name="rules">The folder of <c>cron.allow</c> and <c>cron.deny</c>.</param>
+/// <param name="rules">The directory that contains <c>cron.allow</c> and <c>cron.deny</c>.</param>
 [SupportedOSPlatform("linux")]
 internal sealed class SpoolFolder(TimeProvider clock, string folder, string rules = "/etc")
 {
@@ -17,7 +17,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
     /// <inheritdoc cref="CronFlavor.HidesSpoolHeader"/>
     public bool WritesHeader { get; init; } = true;
 
-    /// <summary>Blocks on the file system.</summary>
+    /// <summary>Performs blocking file I/O.</summary>
     public SpoolMessage Perform(Account owner, SpoolMessage request)
     {
         try
@@ -41,7 +41,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
 
     private bool IsAllowed(string user) => user == "root" || (Lists("cron.allow", user) ?? !Lists("cron.deny", user) ?? AllowsAllByDefault);
 
-    // Null: the file does not exist. One that cannot be read throws, and so admits nobody.
+    // Returns null if the file does not exist. An unreadable file throws, which denies all users.
     private bool? Lists(string name, string user)
     {
         using var file = CommandCalls.OpenUnlocked(Path.Combine(rules, name));

@@ -12,12 +12,12 @@ internal sealed class SpoolServer : IAsyncDisposable
 {
     public const string SocketPath = "/run/dcron-crontab.sock";
 
-    /// <summary>A user's further connections are told to retry, so that one user cannot take the slots or processors of others.</summary>
+    /// <summary>Further connections of a user must retry, so that one user cannot exhaust the connection slots or the CPU.</summary>
     public const int MaxPerUser = 2;
 
     private const int MaxConnections = 64;
 
-    /// <summary>For a whole connection. The command holds none while it waits for an editor or its input.</summary>
+    /// <summary>Timeout for a whole connection. The command is not connected while it waits for an editor or for input.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource stop = new();
@@ -34,7 +34,7 @@ internal sealed class SpoolServer : IAsyncDisposable
         accepting = Task.Run(AcceptAsync, CancellationToken.None);
     }
 
-    /// <returns>Null: the node does not watch cron's own spool, or cannot listen, which is logged.</returns>
+    /// <returns>Null if the node does not watch cron's own spool, or if it cannot listen (which is logged).</returns>
     public static SpoolServer? Start(CrontabSettings settings, ILogger log, TimeProvider clock)
     {
         if (!OperatingSystem.IsLinux() || settings.Spool is not { } spool) return null;
@@ -68,7 +68,7 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     public static Socket NewSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
-    /// <summary>Does not wait for requests: each ends in one rename, and its file system may hang.</summary>
+    /// <summary>Does not wait for open requests, because each commits with one atomic rename and the file system may hang.</summary>
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();

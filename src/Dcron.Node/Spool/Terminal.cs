@@ -12,8 +12,8 @@ internal static class Terminal
 
     public static void Report(string line) => Write(Error, line + "\n");
 
-    /// <summary>Reads one line, and no further, because the editor shares the input. The end of the input means no.</summary>
-    /// <returns>Null: neither yes nor no.</returns>
+    /// <summary>Reads exactly one line, because the editor shares the input. End of input means no.</summary>
+    /// <returns>Null if the answer is neither yes nor no.</returns>
     public static bool? Ask(string question, int stream = Output)
     {
         Write(stream, question);

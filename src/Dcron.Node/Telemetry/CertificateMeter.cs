@@ -4,7 +4,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>How long the node's certificate is still good: one of its own is renewed only by somebody who is reminded.</summary>
+/// <summary>Reports the remaining lifetime of the node's certificate, because an operator-supplied certificate must be renewed manually.</summary>
 internal sealed class CertificateMeter : IDisposable
 {
     private readonly Meter meter = new("Dcron.Trust");

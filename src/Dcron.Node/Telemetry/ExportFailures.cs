@@ -4,7 +4,7 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Says in the node's log, now and then, that the collector does not take what is sent. The library tells only its event source.</summary>
+/// <summary>Logs rate-limited warnings about failed exports, which the library reports only to its event source.</summary>
 internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventListener
 {
     private const int LongestReason = 400;

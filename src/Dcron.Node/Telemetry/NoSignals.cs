@@ -1,6 +1,6 @@
 namespace Dcron.Node.Telemetry;
 
-/// <summary>The lifetime of an auxiliary host. Signals are for the node.</summary>
+/// <summary>A lifetime for auxiliary hosts that ignores signals, which the node handles.</summary>
 internal sealed class NoSignals : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -11,28 +11,25 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>
-/// Sends traces, metrics and the log to a collector for as long as the process lives, also while it waits for its cluster. Each signal has a bounded
-/// queue and a thread of the library's: nothing in the node waits for them.
-/// </summary>
+/// <summary>Exports traces, metrics and logs for the lifetime of the process, even while it waits for its cluster. Each signal has its own bounded queue and library thread, so exporting never blocks the node.</summary>
 internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) : IAsyncDisposable
 {
     private static readonly TimeSpan LastExport = TimeSpan.FromSeconds(3);
 
     private static readonly Dictionary<string, string?> Defaults = new()
     {
-        // Cron's work comes in the same second: the library's 2048 would be 300 executions.
+        // Cron jobs start in bursts, and the library's default of 2048 spans holds only 300 executions.
         ["OTEL_BSP_MAX_QUEUE_SIZE"] = "32768",
         // A rate needs several samples in its window.
         ["OTEL_METRIC_EXPORT_INTERVAL"] = "15000",
-        // The OTLP specification requires retries. The library's honour Retry-After and end with the export's timeout.
+        // The OTLP specification requires retries. These honor Retry-After and stop at the export timeout.
         ["OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY"] = "in_memory",
     };
 
     private readonly List<ServiceProvider> signals = [];
     private ExportFailures? failures;
 
-    /// <summary>Takes the node's log.</summary>
+    /// <summary>The sink for the node's log.</summary>
     public OtlpLog Lines { get; } = new();
 
     public void Start(ILogger log)
@@ -42,12 +39,12 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
             builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true));
         Start<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
             builder.WithMetrics(metrics => metrics.AddDcronMeters().AddOtlpExporter(aim)));
-        // What is not sampled never becomes a span.
+        // Sampling happens before a span is created, so export every span.
         Start<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
             builder.WithTracing(traces => traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)));
     }
 
-    /// <summary>Sends what is left, if the collector takes it soon.</summary>
+    /// <summary>Flushes the remaining telemetry, with a short timeout.</summary>
     public async ValueTask DisposeAsync()
     {
         failures?.Dispose();
@@ -56,7 +53,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // Services of its own for each: the library heeds the variables of one signal only where it sends all three.
+    // Each signal gets its own container, because the library honors signal-specific variables only when it exports all three.
     private T? Start<T>(string signal, OtlpTarget? target, ILogger log, Action<OpenTelemetryBuilder, Action<OtlpExporterOptions>> add) where T : class
     {
         if (target is null) return null;
@@ -74,7 +71,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         }
         catch (Exception e)
         {
-            // Whatever it is, jobs are to run.
+            // No telemetry error may prevent jobs from running.
             log.Warning("Not exporting {Signal:l}; check the OTEL_ variables. {Reason:l}", signal, e.GetBaseException().Message);
             return null;
         }

@@ -5,12 +5,12 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Hands the lines of the node's log to OpenTelemetry as finished sentences, with passwords masked: the values apart would not be.</summary>
+/// <summary>Forwards log events to OpenTelemetry as rendered messages with passwords masked. Properties are omitted because they would be unmasked.</summary>
 internal sealed class OtlpLog : ILogEventSink
 {
     private readonly MessageTemplateTextFormatter sentence = new("{Message:lj}", CultureInfo.InvariantCulture);
 
-    /// <summary>Null: the log is not exported.</summary>
+    /// <summary>Null if logs are not exported.</summary>
     public ILoggerFactory? Loggers { get; set; }
 
     public void Emit(LogEvent logEvent)

@@ -6,16 +6,13 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>Whether the host that has this service belongs to its cluster.</summary>
+/// <summary>Whether this host has joined its cluster.</summary>
 internal sealed class Readiness
 {
     public bool IsReady { get; set; }
 }
 
-/// <summary>
-/// <c>dcron.probes.port</c>: health and metrics by plain HTTP, whatever the node's roles. It is open from before the node finds its cluster until it has
-/// drained, so that no supervisor ends one that only waits.
-/// </summary>
+/// <summary>Serves health and metrics over plain HTTP on <c>dcron.probes.port</c>, for any role. The port is open from before the node joins until it has drained, so that a supervisor does not kill a node that is only waiting.</summary>
 internal sealed class ProbePort : IAsyncDisposable
 {
     private readonly WebApplication app;
@@ -47,7 +44,7 @@ internal sealed class ProbePort : IAsyncDisposable
         return port;
     }
 
-    /// <summary>This is the node now.</summary>
+    /// <summary>Reports the readiness of this host from now on.</summary>
     public void Follow(IHost host)
     {
         var (readiness, lifetime) = (host.Services.GetRequiredService<Readiness>(), host.Services.GetRequiredService<IHostApplicationLifetime>());
