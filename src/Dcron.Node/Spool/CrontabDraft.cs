@@ -28,11 +28,13 @@ internal sealed class CrontabDraft
     {
         var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";
         var status = CommandCalls.RunInForeground($"cd /tmp; {editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'");
-        var (signal, hasCore, exitCode) = (status & 0x7f, (status & 0x80) != 0, status >> 8);
-        return status == 0 ? null
-            : status < 0 ? $"crontab: cannot start \"{editor}\""
-            : signal == 0 ? $"crontab: \"{editor}\" exited with status {exitCode}"
-            : $"crontab: \"{editor}\" killed; signal {signal} ({(hasCore ? "" : "no ")}core dumped)";
+        if (status == 0) return null;
+        if (status < 0) return $"crontab: cannot start \"{editor}\"";
+
+        var signal = status & 0x7f;
+        if (signal == 0) return $"crontab: \"{editor}\" exited with status {status >> 8}";
+        var hasCore = (status & 0x80) != 0;
+        return $"crontab: \"{editor}\" killed; signal {signal} ({(hasCore ? "" : "no ")}core dumped)";
     }
 
     public void Delete() => folder.Delete(recursive: true);

@@ -39,7 +39,12 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
         }
     }
 
-    private bool IsAllowed(string user) => user == "root" || (Lists("cron.allow", user) ?? !Lists("cron.deny", user) ?? AllowsAllByDefault);
+    private bool IsAllowed(string user)
+    {
+        if (user == "root") return true;
+        if (Lists("cron.allow", user) is { } allowed) return allowed;
+        return Lists("cron.deny", user) is { } denied ? !denied : AllowsAllByDefault;
+    }
 
     // Returns null if the file does not exist. An unreadable file throws, which denies all users.
     private bool? Lists(string name, string user)
