@@ -11,24 +11,18 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Keeps the list of scheduler nodes that belong to the cluster, one on each scheduler node whose store is shared, at /user/membership. Looks
-/// at the store each second, lets <see cref="MembershipCoordinator"/> decide by what it finds there and in gossip, and carries that out: writes the next
-/// list, tells gossip who is out, joins, begins a cluster, or ends this node.
-/// </summary>
+/// <summary>Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a shared store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and gossip, and executes the decision: write the next table, down members, join or form a cluster, or shut this node down.</summary>
 internal sealed class MembershipActor : UntypedActor
 {
-    /// <summary>From one look to the next.</summary>
     public static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
 
-    /// <summary>The same while something is going on.</summary>
     public static readonly TimeSpan WhenBusy = TimeSpan.FromMilliseconds(350);
 
-    // Stores give up earlier by themselves, and then know which of their servers not to ask next.
+    // The stores' own timeouts are shorter, so that they learn which of their servers to avoid next.
     private static readonly TimeSpan StoreAnswersWithin = MembershipCoordinator.StoreTimeout;
     private static readonly TimeSpan SayAgainAfter = TimeSpan.FromSeconds(10);
 
-    // A process that lives behind a firewall that refuses goes on giving leave to its own executor: its beats show it.
+    // A refused port is not enough: a live process behind a rejecting firewall still confirms its own executor's lease. Its heartbeats must also stop for this long.
     private static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(1.5);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
@@ -55,8 +49,8 @@ internal sealed class MembershipActor : UntypedActor
     private long told;
     private TimeSpan saidAt;
 
-    /// <param name="keeper">Given, so that what it knows outlives this actor.</param>
-    /// <param name="stableAfter">Silence that has lasted for so long counts.</param>
+    /// <param name="keeper">Passed in, so that its state survives a restart of this actor.</param>
+    /// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
     public MembershipActor(
         ListedNode self, MembershipCoordinator keeper, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
     {
@@ -172,7 +166,7 @@ internal sealed class MembershipActor : UntypedActor
             }
             catch (Exception)
             {
-                // It may have been stored all the same: the next look tells.
+                // The write may still have succeeded. The next poll will show.
                 return new Written(null);
             }
         }
@@ -184,7 +178,7 @@ internal sealed class MembershipActor : UntypedActor
         LookNow();
     }
 
-    // ---- What is to be done
+    // ---- Executing decisions
 
     private void Step()
     {
@@ -223,7 +217,7 @@ internal sealed class MembershipActor : UntypedActor
         cluster.JoinSeedNodes([.. step.Addresses.Select(AddressAt)]);
     }
 
-    // The rules say it until gossip shows it.
+    // The coordinator repeats this step until gossip shows the new cluster.
     private void Begin(string why)
     {
         if (hasBegun) return;
@@ -238,12 +232,12 @@ internal sealed class MembershipActor : UntypedActor
         log.Error("This node is shutting down: {0}.", step.Why);
         if (step.StoreRolledBack) effects.RecordRollback();
         ShutdownCause.Of(Context.System).Reason = step.Why;
-        // One that is a member tells the others, if there are any who hear it.
+        // A member downs itself through gossip, which informs any reachable members.
         if (keeper.IsMember) NodeRemoval.RemoveSelf(cluster);
         else _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
-    // ---- Others on this node
+    // ---- Other actors on this node
 
     private void Tell()
     {

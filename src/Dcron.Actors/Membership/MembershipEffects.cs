@@ -6,12 +6,12 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data folder.</summary>
+/// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data directory.</summary>
 internal sealed class MembershipEffects(ActorSystem system, NodeTrust? trust, RollbackFile? rollbackFile, TimeProvider clock)
 {
     private bool hasWarned;
 
-    /// <summary>Null: the read failed. The caller runs one read at a time.</summary>
+    /// <summary>Returns null if the read fails. The caller runs one read at a time.</summary>
     public async Task<RevokedNodes?> ReadRevocationsAsync()
     {
         if (trust is null) return RevokedNodes.None;

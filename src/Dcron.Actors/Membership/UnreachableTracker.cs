@@ -6,23 +6,19 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Whose silence has lasted long enough for the list to go on without them. A node that joins can take the scheduler only when all are heard, so
-/// one silence after the other would keep the cluster without it for as long as they overlap. Once it has been missed for as long as a
-/// silence has to last, a further one counts as soon as most of the others bear it out.
-/// </summary>
-/// <param name="stableAfter">Silence that has lasted for so long counts.</param>
-/// <param name="watchers">How many others watch each member.</param>
+/// <summary>Determines which members have been unreachable long enough to be removed from the membership table. A joining node can take over the scheduler only when all members are reachable, so overlapping outages would leave the cluster without one. Once the scheduler has been missing for <paramref name="stableAfter"/>, a further outage therefore counts as soon as most other members confirm it.</summary>
+/// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
+/// <param name="watchers">Number of members that monitor each member.</param>
 internal sealed class UnreachableTracker(UniqueAddress self, ReachabilityTracker hearing, TimeSpan stableAfter, int watchers)
 {
     private TimeSpan? missedSince;
 
-    /// <summary>Whom this node does not hear now.</summary>
+    /// <summary>Members that this node cannot reach.</summary>
     public ImmutableHashSet<Incarnation> Unheard => [.. hearing.All.Where(c => c.By == self).Select(c => new Incarnation(c.Of.Uid))];
 
-    /// <param name="voters">All that are not down or exiting, the lowest address first.</param>
-    /// <param name="oldest">Of the members with role scheduler, a downed one only where none can follow it yet: where the scheduler is or was.</param>
-    /// <returns>Null: this node is the one with the trouble.</returns>
+    /// <param name="voters">All members that are not down or exiting, lowest address first.</param>
+    /// <param name="oldest">The oldest scheduler node, which runs or last ran the scheduler. A downed one only if it has no successor yet.</param>
+    /// <returns>Null if this node itself has the connectivity problem.</returns>
     public ImmutableHashSet<Incarnation>? Of(IReadOnlyList<Voter> voters, UniqueAddress? oldest, TimeSpan now)
     {
         var ids = voters.Select(v => v.Id).ToHashSet();
@@ -32,7 +28,7 @@ internal sealed class UnreachableTracker(UniqueAddress self, ReachabilityTracker
         if (hearing.IsGood) return [];
 
         var counted = hearing.Lasting(stableAfter, now);
-        // What the other end of a broken link says is heard later, after a cut. Without it the end that was never cut off would count as deaf.
+        // The report from the other end of a broken link arrives later. Count it too, or the end that was never cut off would be blamed.
         counted = [.. counted.Union(counted.Select(c => new Unheard(c.Of, c.By)).Where(hearing.All.Contains))];
         if (now - missedSince >= stableAfter)
         {

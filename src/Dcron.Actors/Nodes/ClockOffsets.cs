@@ -2,10 +2,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// How far the clocks of executors are ahead of this node's, from what their pulses say. A pulse that was on its way for long makes its
-/// sender's clock look slow, never fast, so the highest of the last few is the nearest to the truth.
-/// </summary>
+/// <summary>Estimates how far each executor's clock is ahead of this node's, from lease pulses. Network delay makes the sender's clock look slow, never fast, so the highest recent sample is the most accurate.</summary>
 internal sealed class ClockOffsets
 {
     private const int Kept = 5;
@@ -13,7 +10,7 @@ internal sealed class ClockOffsets
     private readonly Dictionary<Incarnation, Queue<TimeSpan>> measured = [];
     private readonly HashSet<Incarnation> warned = [];
 
-    /// <summary>Takes a measurement; returns the best there is.</summary>
+    /// <summary>Adds a sample and returns the best estimate.</summary>
     public TimeSpan Add(Incarnation node, TimeSpan offset)
     {
         if (!measured.TryGetValue(node, out var last)) measured[node] = last = new Queue<TimeSpan>(Kept);
@@ -22,7 +19,7 @@ internal sealed class ClockOffsets
         return last.Max();
     }
 
-    /// <summary>Whether to warn of this clock now: it is too far off, after enough measurements, and was not when last looked at.</summary>
+    /// <summary>True once each time that the offset exceeds the limit, provided there are enough samples.</summary>
     public bool IsNewsOf(Incarnation node, TimeSpan offset)
     {
         if (offset.Duration() <= NodeView.WorstClock)
@@ -31,7 +28,7 @@ internal sealed class ClockOffsets
             return false;
         }
 
-        // Pulses that have waited for a node which stood still arrive together, each a second less late than the one before.
+        // After this node was frozen, queued pulses arrive together, each a second less late than the previous one. Ignore such scattered samples.
         var last = measured[node];
         return last.Count == Kept && last.Max() - last.Min() <= NodeView.WorstClock && warned.Add(node);
     }

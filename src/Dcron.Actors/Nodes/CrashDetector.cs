@@ -9,17 +9,10 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Tells crashed nodes from silent ones, one on every node at /user/crashes. When the connection to a member breaks, it asks the member's
-/// port; where most scheduler nodes, or most of all nodes, find it refused, that process is dead for certain, and the scheduler nodes
-/// quarantine and down it at once instead of after the failure detector's patience. Silence proves nothing and is left to the split-brain
-/// resolver. Where a list in the store says which scheduler nodes belong, what becomes of one of them is decided there.
-/// It also keeps the stop times that members report as they leave, for the active scheduler and for the next one.
-/// </summary>
+/// <summary>Distinguishes crashed nodes from unreachable ones. Runs on every node at /user/crashes. When a connection to a member breaks, it probes the member's port. If a majority of the scheduler nodes, or of all nodes, are refused, the process is certainly dead, and the scheduler nodes quarantine and down it without waiting for the failure detector. A timeout proves nothing and is left to the split-brain resolver. If there is a membership table, it decides about scheduler nodes. This actor also keeps the stop times that leaving members report, for the active scheduler and the next one.</summary>
 internal sealed class CrashDetector : UntypedActor
 {
-    // What a clock may have drifted since it was measured, and the rounding to milliseconds; then what the measurement may be wrong by where
-    // the way of a pulse is not known, and where there was none.
+    // Error margins of a clock offset, in order: drift since the measurement plus rounding to milliseconds, an unknown round-trip time, and no measurement at all.
     private static readonly TimeSpan Drift = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan UnknownWay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Unmeasured = TimeSpan.FromSeconds(1);
@@ -34,7 +27,7 @@ internal sealed class CrashDetector : UntypedActor
     private readonly ILoggingAdapter log = Context.GetLogger();
     private bool listRules;
 
-    /// <param name="probe">Null: a closed port proves nothing in this network, so only reported stops count.</param>
+    /// <param name="probe">Null if a closed port proves nothing in this network. Only reported stops count then.</param>
     public CrashDetector(IPortProbe? probe, TimeProvider clock)
     {
         (this.probe, this.clock) = (probe, clock);
@@ -68,7 +61,7 @@ internal sealed class CrashDetector : UntypedActor
         }
     }
 
-    // Those of members, and of whom else the last pulses came from: a few more than there are nodes.
+    // Former members leave entries behind, so clear the map when it far outgrows the cluster.
     private void Note(NodeClock measured)
     {
         if (clocks.Count > 2 * cluster.State.Members.Count + 20) clocks.Clear();
@@ -77,7 +70,7 @@ internal sealed class CrashDetector : UntypedActor
 
     private void Suspect(Address address)
     {
-        // One that leaves in order closes its port before it has gone, and is nobody's worry.
+        // Ignore leaving members: a graceful shutdown closes the port before the member is removed.
         var member = cluster.State.Members.FirstOrDefault(m => m.Address == address && m.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Joining);
         if (member is null || member.UniqueAddress == cluster.SelfUniqueAddress || address.Host is not { } host || address.Port is not { } port) return;
         if (probe is null || !probing.Add(member.UniqueAddress)) return;
@@ -95,11 +88,11 @@ internal sealed class CrashDetector : UntypedActor
             Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashDetectorName).Tell(new PortRefused(of, self, stoppedBy));
     }
 
-    /// <summary>What the clock of a node showed at most when its port was first found closed.</summary>
+    /// <summary>Upper bound of the node's own clock at the moment its port was first found closed.</summary>
     internal static DateTimeOffset StoppedBy(DateTimeOffset since, NodeClock? measured) =>
         since + (measured is null ? Unmeasured : MostAhead(measured) + Drift);
 
-    // Pulses without an answer may have been on their way for any time. Taken for a slow clock, that would date the death before the last starts.
+    // Without a round-trip time, a pulse's delay is unknown. Mistaking it for a slow clock would date the crash before the node's last starts.
     private static TimeSpan MostAhead(NodeClock measured) =>
         measured.Offset + measured.RoundTrip ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownWay;
 
@@ -142,13 +135,13 @@ internal sealed class CrashDetector : UntypedActor
     private sealed record Probed(UniqueAddress Member, DateTimeOffset? RefusedSince);
 }
 
-/// <summary>To the crash watch of this node: whose death is certain? Answered by one <see cref="NodeDied"/> each.</summary>
+/// <summary>Asks the local crash detector for processes that are certainly dead. Answered by one <see cref="NodeDied"/> each.</summary>
 internal sealed record AskDead;
 
-/// <summary>This process is dead for certain, or has reported its stop: it starts nothing more, whatever warrant it had. Also on the event stream.</summary>
-/// <param name="StoppedBy">By its own clock: it started nothing after. Null: not known.</param>
+/// <summary>A process has certainly died or has reported its stop, so it starts nothing more, even with a valid lease. Also published on the event stream.</summary>
+/// <param name="StoppedBy">The process started nothing after this time, by its own clock. Null if unknown.</param>
 internal sealed record NodeDied(Incarnation Node, DateTimeOffset? StoppedBy);
 
 /// <summary>On the event stream of a scheduler-role node, with each pulse: how far an executor's clock is ahead of this node's.</summary>
-/// <param name="RoundTrip">By how much more it may be ahead at most. Null: not known.</param>
+/// <param name="RoundTrip">Upper bound of the amount by which the offset may be too low. Null if unknown.</param>
 internal sealed record NodeClock(Incarnation Node, TimeSpan Offset, TimeSpan? RoundTrip);

@@ -3,14 +3,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Who found whose port refused, lately. A process is certainly dead when most of the scheduler-role nodes did within a few seconds, or most
-/// of all nodes, itself counted among them: findings of different occasions prove nothing together. All nodes decide where two schedulers
-/// are left, of which one alone is not most.
-/// </summary>
+/// <summary>Recent reports of refused ports. A process is certainly dead when a majority of the scheduler nodes, or of all nodes, report it within a few seconds. The suspect counts towards the totals. The majority of all nodes is for clusters with two scheduler nodes, where the survivor alone is no majority.</summary>
 internal sealed class CrashVotes
 {
-    /// <summary>How long a vote counts: nodes that see the same connection break find out within a second of each other.</summary>
+    /// <summary>Nodes that see the same connection break report it within a second of each other.</summary>
     public static readonly TimeSpan Counts = TimeSpan.FromSeconds(5);
 
     private const int Remembered = 20;
@@ -18,12 +14,12 @@ internal sealed class CrashVotes
     private readonly Dictionary<(Incarnation Of, Incarnation By), (DateTimeOffset At, DateTimeOffset? StoppedBy)> votes = [];
     private readonly Queue<NodeDied> dead = new();
 
-    /// <summary>Processes whose death is certain, the latest few: a scheduler that takes over waits one warrant for the others, as for any that left.</summary>
+    /// <summary>The most recent certain deaths. For older ones, a new scheduler waits one lease period, as for any node that left.</summary>
     public IReadOnlyCollection<NodeDied> Dead => dead;
 
-    /// <summary>Counts a vote. With this one the death is certain; null: it is not, or it is known.</summary>
-    /// <param name="schedulers">The scheduler-role members now. One that is suspected has no vote on itself.</param>
-    /// <param name="members">All members now, these included.</param>
+    /// <summary>Counts a vote. Returns the death if this vote makes it certain, and null if it is uncertain or already known.</summary>
+    /// <param name="schedulers">The current scheduler nodes. A suspect cannot vote on itself.</param>
+    /// <param name="members">All current members, including the scheduler nodes.</param>
     public NodeDied? Add(PortRefused vote, IReadOnlyCollection<Incarnation> schedulers, IReadOnlyCollection<Incarnation> members, DateTimeOffset now)
     {
         if (vote.Of == vote.By || dead.Any(d => d.Node == vote.Of)) return null;
@@ -32,18 +28,17 @@ internal sealed class CrashVotes
         votes[(vote.Of, vote.By)] = (now, vote.StoppedBy);
         var voters = members.Where(m => votes.ContainsKey((vote.Of, m))).ToList();
         if (schedulers.Count(voters.Contains) * 2 <= schedulers.Count && voters.Count * 2 <= members.Count) return null;
-        // Only scheduler nodes hear pulses, and so have measured its clock: where there is one among them, it says when.
+        // Prefer the stop times from scheduler nodes: only they receive pulses, and so have measured the suspect's clock.
         var measured = voters.Where(schedulers.Contains).ToList();
         return new NodeDied(vote.Of, LatestOf([.. (measured.Count > 0 ? measured : voters).Select(s => votes[(vote.Of, s)].StoppedBy)]));
     }
 
-    /// <summary>From now on it counts as dead.</summary>
     public void Certify(NodeDied died)
     {
         dead.Enqueue(died);
         if (dead.Count > Remembered) dead.Dequeue();
     }
 
-    // Each of them is right, as far as its clock is: the latest is the safe one.
+    // Each estimate is only as accurate as the voter's clock, so the latest is the safe one.
     private static DateTimeOffset? LatestOf(IReadOnlyCollection<DateTimeOffset?> instants) => instants.Contains(null) ? null : instants.Max();
 }

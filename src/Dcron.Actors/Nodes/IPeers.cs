@@ -7,10 +7,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Where the actors of the scheduler-role nodes are, as gossip has it now. The only thing that knows their paths.</summary>
+/// <summary>Locates the actors of other nodes from the current gossip. No other type knows their paths.</summary>
 public interface IPeers
 {
-    /// <summary>They are reached by a link, and not by remoting.</summary>
+    /// <summary>True if the peers are reached through a link instead of Akka remoting.</summary>
     bool AreLinked => false;
 
     /// <summary>The only peer is the planner of this node's own crontab lines.</summary>
@@ -19,29 +19,29 @@ public interface IPeers
     /// <summary>Node directories of the reachable scheduler-role members, the oldest first.</summary>
     IReadOnlyList<ICanTell> Directories();
 
-    /// <summary>Node directories of all scheduler-role members, reachable or not, the lowest address first: those whose word a warrant needs.</summary>
+    /// <summary>Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest address first.</summary>
     IReadOnlyList<ICanTell> Confirmers();
 
-    /// <summary>The same of those that are about to be members.</summary>
+    /// <summary>Node directories of scheduler nodes that are still joining.</summary>
     IReadOnlyList<ICanTell> Coming() => [];
 
-    /// <summary>The roles of every member, as Akka has them.</summary>
+    /// <summary>The Akka roles of every member.</summary>
     IEnumerable<IReadOnlySet<string>> MemberRoles() => [];
 
     /// <summary>History actors of the scheduler-role members, this node's own first.</summary>
     IReadOnlyList<ICanTell> Histories();
 
-    /// <summary>The node directory of the member of that name, whatever its roles; null: there is none.</summary>
+    /// <summary>The node directory of the named member, whatever its roles. Null if there is none.</summary>
     ICanTell? Directory(string node);
 
-    /// <summary>The executor of the node of that name; null: there is none.</summary>
+    /// <summary>The executor of the named node. Null if there is none.</summary>
     ICanTell? Executor(string node);
 
-    /// <summary>The output desk of that executor.</summary>
+    /// <summary>The actor that serves the live output of the named node's executor.</summary>
     ICanTell? OutputDesk(string node);
 }
 
-/// <summary><see cref="IPeers"/> by Akka.Cluster's current state.</summary>
+/// <summary>Implements <see cref="IPeers"/> from Akka.Cluster's current state.</summary>
 public sealed class ClusterPeers(ActorSystem system) : IPeers
 {
     public const string DirectoryName = "nodes";
@@ -81,7 +81,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
         .Select(m => Actor(m, name)).FirstOrDefault() ?? Linked(node);
 
-    // Whether there is one of that name only a hub knows.
+    // Only a gateway knows whether a linked executor with this name exists.
     private ICanTell? Linked(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
         ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
         : null;
@@ -90,17 +90,16 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public IReadOnlyList<ICanTell> Gateways() =>
         [.. Schedulers().Where(m => NodeRoles.KnowsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, GatewayName))];
 
-    /// <summary>Audits of the reachable scheduler-role members, this node's own first.</summary>
+    /// <summary>Audit actors of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Audits() =>
         [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, Audit.AuditActor.Name))];
 
     /// <summary>Watchdogs of all scheduler-role members.</summary>
     public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => Actor(m, WatchdogName))];
 
-    /// <summary>Crash watches of the reachable scheduler-role members.</summary>
     public IReadOnlyList<ICanTell> CrashDetectors() => [.. Schedulers().Select(m => Actor(m, CrashDetectorName))];
 
-    /// <summary>Whether this is the oldest scheduler-role member beside the one of this name, or the only one.</summary>
+    /// <summary>Whether this node is the oldest scheduler node other than the named one, or the only one.</summary>
     public bool IsOldestBeside(string node)
     {
         var schedulers = Schedulers().OrderBy(m => m, Member.AgeOrdering).ToList();
@@ -108,7 +107,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         return spokesman?.UniqueAddress == cluster.SelfUniqueAddress;
     }
 
-    /// <summary>The address of a node of this cluster that is at host:port.</summary>
+    /// <summary>Builds the Akka address of the node at host:port in this cluster.</summary>
     public static Address AddressAt(Address self, string hostAndPort)
     {
         var colon = hostAndPort.LastIndexOf(':');

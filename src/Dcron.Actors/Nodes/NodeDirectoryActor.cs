@@ -13,11 +13,7 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Knows the nodes as gossip and the hub see them, one on every node at /user/nodes. On a scheduler-role node it also confirms warrants: it answers
-/// the pulse requests of executors that it sees as members, and stops the moment it sees one downed or removed. Asked by clients for the
-/// list of nodes. Holds nothing that is not in gossip or said anew each second, so a restart loses nothing.
-/// </summary>
+/// <summary>Tracks the nodes known from gossip and the gateway, and serves the node list. Runs on every node at /user/nodes. On a scheduler node it also confirms execution leases: it answers an executor's pulses until that member is downed or removed. All of its state comes from gossip or is resent every second, so a restart loses nothing.</summary>
 public sealed class NodeDirectoryActor : UntypedActor
 {
     private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create((a, b) => string.CompareOrdinal(a.Name, b.Name));
@@ -43,7 +39,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     private bool listRules;
     private Drains drains = Drains.None;
 
-    /// <param name="membership">Keeps the list of scheduler nodes; null: this node has none.</param>
+    /// <param name="membership">The membership actor. Null if this node has none.</param>
     public NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) =>
         (this.clock, this.membership, mismatchTimer) = (clock, membership, new WakeTimer(clock, Self));
 
@@ -73,7 +69,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             case MembershipMode m: listRules = m.Holds; break;
             case AskTerm: Sender.Tell(new TermKnown(term)); break;
             case Drains m when m.Term >= drains.Term: (drains, linkedShown) = (m, null); break;
-            case Drains: break; // of a scheduler whose term is over
+            case Drains: break; // from an earlier term
             case AskNodes: Sender.Tell(new NodesShown(Show())); break;
             case UpdateBatch m: NoteTerm(m); break;
             case LeaveCluster m: Leave(m); break;
@@ -104,7 +100,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         if (e is ClusterEvent.MemberRemoved)
         {
-            // A newer incarnation at the same address is another member: it stays.
+            // Keep a newer incarnation at the same address: it is a different member.
             if (members.TryGetValue(e.Member.Address, out var known) && known.UniqueAddress == e.Member.UniqueAddress)
             {
                 members.Remove(e.Member.Address);
@@ -129,7 +125,7 @@ public sealed class NodeDirectoryActor : UntypedActor
 
     private void Note(LinkedNodes told)
     {
-        // The hub hears of terms, so all updates of all jobs need not come here for that.
+        // The gateway reports terms, so the subscription to all job updates is unnecessary.
         if (linked.Term == 0 && told.Term > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
         (linked, linkedShown, term) = (told, null, Math.Max(term, told.Term));
     }
@@ -179,13 +175,13 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         log.Info(asked.Rejoin ? "Leaving and rejoining the cluster: {0}." : "Leaving the cluster: {0}.", asked.Why);
         Sender.Tell(new Departing());
-        // Not awaited: this actor is a part of what goes down.
+        // Not awaited, because the shutdown stops this actor too.
         _ = CoordinatedShutdown.Get(Context.System).Run(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
     private void Down(DownNodes asked)
     {
-        // Gossip alone would leave them on the list, by which they may go on starting work.
+        // Downing through gossip alone would leave the nodes in the membership table, which lets them keep starting work.
         if (membership is null && FindListKeeper(asked.Nodes) is { } keeper)
         {
             Context.ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.DirectoryName).Tell(asked, Sender);
@@ -208,7 +204,7 @@ public sealed class NodeDirectoryActor : UntypedActor
         .Where(m => m.Status == MemberStatus.Up && NodeRoles.KeepsList(m.Roles) && !unreachable.Contains(m.Address) && !besides.Contains(NameOf(m)))
         .OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();
 
-    // One node tells the watchers, so that they hear of it once.
+    // Only the oldest scheduler node publishes, so that subscribers get each update once.
     private void Publish(Update update)
     {
         var teller = members.Values.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status == MemberStatus.Up).OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();

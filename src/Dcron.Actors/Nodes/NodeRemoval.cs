@@ -10,20 +10,20 @@ namespace Dcron.Actors.Nodes;
 /// </summary>
 public static class NodeRemoval
 {
-    /// <param name="hasCrashed">It is quarantined first: gossip then counts it as terminated, and need not wait until every member has missed it.</param>
+    /// <param name="hasCrashed">Quarantines the node first, so that gossip treats it as terminated without waiting for every member to detect the failure.</param>
     internal static void Remove(Cluster cluster, Member member, bool hasCrashed = false)
     {
         if (hasCrashed) RemoteProvider.Quarantine(cluster.System, member.UniqueAddress);
         Down(cluster, member.Address);
     }
 
-    /// <summary>For a member. It tells the other members, and Akka then shuts the node down.</summary>
+    /// <summary>Downs this member. The other members are informed, and Akka then shuts the node down.</summary>
     public static void RemoveSelf(Cluster cluster) => Down(cluster, cluster.SelfAddress);
 
-    /// <summary>For a node that is not a member. It shuts down as a downed member does.</summary>
+    /// <summary>Shuts down a node that is not a member, in the same way as a downed member.</summary>
     public static Task ShutDownAsync(ActorSystem system) => CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
 
-    /// <summary>This node is shutting down because it was removed, and not gracefully.</summary>
+    /// <summary>Whether this node is shutting down because it was downed, rather than gracefully.</summary>
     internal static bool IsRemoved(ActorSystem system) => CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
 
     private static void Down(Cluster cluster, Address address) => cluster.Down(address);

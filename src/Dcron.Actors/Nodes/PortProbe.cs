@@ -2,17 +2,14 @@ using System.Net.Sockets;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Finds out whether a process that had a port has given it back to its operating system.</summary>
+/// <summary>Checks whether a remote process has released its TCP port.</summary>
 public interface IPortProbe
 {
-    /// <summary>Since when, by this node's clock, the machine has been answering that nothing listens there. A time-out, or a connection, proves nothing and is null.</summary>
+    /// <summary>The local time since which the host has refused connections. Null after a timeout or a successful connection, which prove nothing.</summary>
     Task<DateTimeOffset?> RefusedSinceAsync(string host, int port);
 }
 
-/// <summary>
-/// Asks the port itself until it has been refused three times in a row, 100 ms apart. A process that is stopped, suspended or cut off
-/// refuses nothing: its machine either accepts for it or does not answer.
-/// </summary>
+/// <summary>Connects to the port until it is refused three times in a row, 100 ms apart. A stopped, suspended or partitioned process causes no refusals: its host either accepts the connection or does not respond.</summary>
 public sealed class PortProbe(TimeProvider clock) : IPortProbe
 {
     private const int InARow = 3;
@@ -24,7 +21,7 @@ public sealed class PortProbe(TimeProvider clock) : IPortProbe
     public async Task<DateTimeOffset?> RefusedSinceAsync(string host, int port)
     {
         DateTimeOffset? since = null;
-        // A process that is dying may still have its port for a moment after its connections broke, so one acceptance does not end it.
+        // A dying process may hold its port briefly after its connections broke, so keep probing after an accepted connection.
         for (int refused = 0, tries = 0; tries < MaxTries; tries++)
         {
             refused = await AnswerAsync(host, port) == SocketError.ConnectionRefused ? refused + 1 : 0;

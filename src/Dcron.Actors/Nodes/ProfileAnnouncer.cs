@@ -39,7 +39,7 @@ internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
         timer.At(clock.Now().AddSeconds(1));
     }
 
-    // Scheduler nodes answer for the node list, and every member compares their settings.
+    // Scheduler nodes serve the node list, and every member compares the scheduler nodes' settings.
     private bool IsRecipient(Member member) => NodeRoles.KnowsProfiles(member.Roles)
         && (member.HasRole(NodeRoles.Scheduler) || cluster.SelfRoles.Contains(NodeRoles.Scheduler) || member.Address == cluster.SelfAddress);
 }

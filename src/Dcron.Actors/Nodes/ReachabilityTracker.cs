@@ -4,23 +4,22 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Who does not hear whom, as gossip tells it, and since when. Told all of it at each change.</summary>
+/// <summary>Tracks which members cannot reach which others according to gossip, and since when. Each update carries the full set.</summary>
 internal sealed class ReachabilityTracker
 {
     private Dictionary<Unheard, TimeSpan> unheard = [];
 
-    /// <summary>All who are not heard by somebody, however long.</summary>
+    /// <summary>All current unreachability reports, regardless of their age.</summary>
     public IReadOnlyCollection<Unheard> All => unheard.Keys;
 
-    /// <summary>Everybody is heard.</summary>
     public bool IsGood => unheard.Count == 0;
 
     public void Note(IReadOnlyList<Unheard> all, TimeSpan now) => unheard = all.ToDictionary(u => u, u => unheard.GetValueOrDefault(u, now));
 
-    /// <summary>What has lasted for so long; a timer may be a little early.</summary>
+    /// <summary>Reports that have lasted for the given time, with a tolerance for a timer that fires early.</summary>
     public List<Unheard> Lasting(TimeSpan length, TimeSpan now) => [.. unheard.Where(u => now - u.Value >= 0.9 * length).Select(u => u.Key)];
 
-    /// <summary>Those who can be heard or not: all but who is about to go.</summary>
+    /// <summary>Members whose reachability matters: all that are not down, exiting or removed.</summary>
     public static List<Member> Concerned(Cluster cluster)
     {
         var concerned = cluster.State.Members.Where(m => m.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed));

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Why a node shuts its actors down when it is to come back at once: a singleton moves only when its node leaves the cluster.</summary>
+/// <summary>Shutdown reason for a node that rejoins at once. A cluster singleton moves only when its node leaves the cluster.</summary>
 public sealed class Rejoining : CoordinatedShutdown.Reason
 {
     public static readonly Rejoining Instance = new();
@@ -11,6 +11,6 @@ public sealed class Rejoining : CoordinatedShutdown.Reason
     {
     }
 
-    /// <summary>Not used: the process goes on.</summary>
+    /// <summary>Unused, because the process keeps running.</summary>
     public override int ExitCode => 0;
 }

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>Why a node shuts down when a new process is about to take its place, and may adopt its commands.</summary>
+/// <summary>Shutdown reason for a node that a new process is about to replace. The new process may adopt its commands.</summary>
 public sealed class Restarting : CoordinatedShutdown.Reason
 {
     public static readonly Restarting Instance = new();

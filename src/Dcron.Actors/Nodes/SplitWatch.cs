@@ -8,19 +8,15 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Decides who lives on when members do not hear each other, one on every node, started by Akka.Cluster as its <see cref="SplitWatchProvider"/>
-/// says, where no list in the store decides it (<see cref="MembershipActor"/>). All of them come to the same <see cref="Survivors"/> by what gossip tells; a node that is not among them ends itself and nobody
-/// else, and the scheduler nodes among them take the others out. Holds nothing that is not in gossip.
-/// </summary>
-/// <param name="cluster">Given, since it is still being made when this actor is.</param>
-/// <param name="stableAfter">For so long nothing may have changed before it decides.</param>
+/// <summary>Dcron's split-brain resolver, which <see cref="SplitWatchProvider"/> starts on every node. It acts only if no membership table decides (see <see cref="MembershipActor"/>). All nodes compute the same <see cref="Survivors"/> from gossip. A losing node downs only itself, and the surviving scheduler nodes down the losers. All of its state comes from gossip.</summary>
+/// <param name="cluster">Passed in, because the cluster extension is still being created when this actor starts.</param>
+/// <param name="stableAfter">How long reachability must stay unchanged before a decision.</param>
 internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : UntypedActor, IWithTimers
 {
     private const string Stable = "stable";
     private const string Overdue = "overdue";
 
-    // Where who hears whom keeps changing, it decides after so many times that time by what has not changed lately.
+    // If reachability keeps changing, decide after this many stable-after periods, from the reports that have persisted.
     private const int MaxWaits = 3;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -99,7 +95,7 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         }
     }
 
-    // Other nodes cannot read it, but know who does.
+    // Other nodes cannot read the membership table, but can tell from the roles whether the scheduler nodes use it.
     private bool LeavesItToTheList(Member self, List<Member> members)
     {
         if (self.HasRole(NodeRoles.Scheduler)) return listRules;

@@ -4,10 +4,7 @@ using Akka.Cluster.SBR;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// <c>akka.cluster.downing-provider-class</c>: with <c>split-brain-resolver.active-strategy = keep-majority</c> a <see cref="SplitWatch"/> decides, with any
-/// other strategy Akka's own resolver.
-/// </summary>
+/// <summary>The <c>akka.cluster.downing-provider-class</c>. Uses <see cref="SplitWatch"/> for <c>split-brain-resolver.active-strategy = keep-majority</c>, and Akka's own resolver for any other strategy.</summary>
 public sealed class SplitWatchProvider(ActorSystem system, Cluster cluster) : IDowningProvider
 {
     private readonly SplitBrainResolverSettings settings = new(system.Settings.Config);

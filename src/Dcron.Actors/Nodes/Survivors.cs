@@ -4,17 +4,13 @@ using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Which members live on when some do not hear each other: those that hear each other and have most of the scheduler nodes. Pure, and the
-/// same for all who know the same. Where the parts are not clean, since some hear both, the members with the most trouble go first: one
-/// node that is deaf, or that others do not hear, is not to take all of them with it.
-/// </summary>
+/// <summary>Decides which members survive a network partition: those that reach each other and include a majority of the scheduler nodes. A pure function, so nodes with the same gossip agree. In a partial partition, the members with the most broken links are excluded first, so that one faulty node does not bring down the rest.</summary>
 internal static class Survivors
 {
-    /// <param name="members">All that are not down or exiting, the lowest address first.</param>
-    /// <param name="complaints">Who does not hear whom.</param>
-    /// <param name="watchers">How many others watch each member.</param>
-    /// <returns>Empty: no part has most of the scheduler nodes, so none can know that it is the only one.</returns>
+    /// <param name="members">All members that are not down or exiting, lowest address first.</param>
+    /// <param name="complaints">Unreachability reports.</param>
+    /// <param name="watchers">Number of members that monitor each member.</param>
+    /// <returns>Empty if no side has a majority of the scheduler nodes, because none can then be sure that it is the only one.</returns>
     public static ImmutableHashSet<UniqueAddress> Of(IReadOnlyList<Voter> members, IEnumerable<Unheard> complaints, int watchers)
     {
         return Living(sparesSchedulers: false) ?? Living(sparesSchedulers: true) ?? [];
@@ -27,9 +23,9 @@ internal static class Survivors
         }
     }
 
-    /// <summary>Who is not heard by the part of the cluster that a node belongs to, whatever part that is; null: the node itself is the one with the trouble.</summary>
-    /// <param name="lasting">Those complaints that have lasted.</param>
-    /// <param name="complaints">All there are: one that began a little later bears out the others.</param>
+    /// <summary>Members that this node's side of the partition cannot reach, majority or not. Null if this node itself is faulty.</summary>
+    /// <param name="lasting">The reports that have persisted.</param>
+    /// <param name="complaints">All reports, including newer ones, which can confirm the persistent ones.</param>
     public static ImmutableHashSet<UniqueAddress>? SilentTo(
         UniqueAddress self, IReadOnlyList<Voter> members, IEnumerable<Unheard> lasting, IReadOnlyCollection<Unheard> complaints, int watchers)
     {
@@ -37,7 +33,7 @@ internal static class Survivors
         return here.Contains(self) ? [.. members.Select(m => m.Id).Where(m => !here.Contains(m))] : null;
     }
 
-    // Those who hear each other, and those whom they do not hear; who has trouble with both is in neither.
+    // Returns the members that reach each other, and those that they cannot reach. A member with broken links to both sides is in neither.
     private static (ImmutableHashSet<UniqueAddress> Here, ImmutableHashSet<UniqueAddress> There) Split(
         IReadOnlyList<Voter> members, IEnumerable<Unheard> lasting, IReadOnlyCollection<Unheard> complaints, int watchers, bool sparesSchedulers)
     {
@@ -47,7 +43,7 @@ internal static class Survivors
         {
             var there = left.Select(c => c.Of).ToImmutableHashSet();
             var suspects = left.Where(c => there.Contains(c.By)).Select(c => c.By).ToHashSet();
-            // Nobody is complained of who complains. Where all watch all, it takes most of a part to say that another is gone.
+            // No reporter is itself reported. If all members monitor each other, a majority of a side must agree that a member is unreachable.
             if (suspects.Count == 0 && members.Count <= watchers + 1) suspects = Deaf(left, complaints, [.. members.Where(m => m.Listens && here.Contains(m.Id) && !there.Contains(m.Id)).Select(m => m.Id)]);
             if (suspects.Count == 0) return (here.Except(there), there);
 
@@ -57,20 +53,20 @@ internal static class Survivors
         }
     }
 
-    // Those who do not hear one that most of their own part hears.
+    // Members that cannot reach a member that most of their own side can reach.
     private static HashSet<UniqueAddress> Deaf(List<Unheard> lasting, IReadOnlyCollection<Unheard> complaints, HashSet<UniqueAddress> part) =>
         lasting.GroupBy(c => c.Of, c => c.By).Where(g => 2 * complaints.Count(c => c.Of == g.Key && part.Contains(c.By)) < part.Count).SelectMany(g => g).ToHashSet();
 
-    /// <summary>The one that has trouble with the most others.</summary>
+    /// <summary>The suspect with broken links to the most other members.</summary>
     private static UniqueAddress Worst(IReadOnlyList<Voter> members, List<Unheard> complaints, HashSet<UniqueAddress> suspects, bool sparesSchedulers)
     {
         var peers = complaints.Concat(complaints.Select(c => new Unheard(c.Of, c.By))).Distinct().ToLookup(c => c.By);
-        // Of equals an executor goes before a scheduler, and the highest address before lower ones.
+        // On a tie, exclude an executor before a scheduler node, and then the highest address.
         return members.Reverse().Where(m => suspects.Contains(m.Id))
             .OrderBy(m => sparesSchedulers && m.Schedules).ThenByDescending(m => peers[m.Id].Count()).ThenBy(m => m.Schedules).First().Id;
     }
 
-    // A member that was joining or leaving may be one more, or one less, for those who are not heard: it counts against.
+    // The other side may count a joining or leaving member differently, so such a member only ever counts against this side.
     private static bool HasMost(IReadOnlyList<Voter> members, ImmutableHashSet<UniqueAddress> part)
     {
         var schedulers = members.Where(m => m.Schedules).ToList();
@@ -79,11 +75,10 @@ internal static class Survivors
     }
 }
 
-/// <summary>A member, as far as it matters for who lives on.</summary>
-/// <param name="Schedules">It has role scheduler.</param>
+/// <summary>The properties of a member that matter for split-brain resolution.</summary>
 /// <param name="IsUp">Neither joining nor leaving.</param>
 internal sealed record Voter(UniqueAddress Id, bool Schedules, bool IsUp)
 {
-    /// <summary>It has been a member for long enough to know whom it does not hear.</summary>
+    /// <summary>Whether the node has been a member long enough to detect unreachable members.</summary>
     public bool Listens { get; init; } = true;
 }

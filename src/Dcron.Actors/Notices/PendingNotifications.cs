@@ -4,16 +4,13 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Notices;
 
-/// <summary>
-/// Ends of executions that somebody outside of the cluster is to hear of and has not yet. Follows from the journal as the jobs do: an entry says whether its
-/// ends are owed, and which earlier ones have been told. So the next scheduler goes on where the last one was.
-/// </summary>
+/// <summary>Execution results that await delivery to an external recipient. Recovered from the journal, where each entry records whether its results need notification and which earlier ones were delivered. The next scheduler therefore resumes where the last one stopped.</summary>
 internal sealed class PendingNotifications
 {
-    /// <summary>Beyond these the oldest are given up: whoever is to hear of them has been away for long.</summary>
+    /// <summary>Beyond this limit the oldest are dropped, because the recipient has long been unavailable.</summary>
     public const int Max = 10_000;
 
-    // The notifier may have been started again, and then knows nothing of what it had.
+    // Resend, because a restarted notifier has lost its queue.
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 
     private readonly OrderedDictionary<ExecutionId, OwedEnd> owed = [];
@@ -22,7 +19,7 @@ internal sealed class PendingNotifications
     /// <summary>Oldest first.</summary>
     public ImmutableArray<OwedEnd> All => [.. owed.Values];
 
-    /// <summary>When those that nobody has confirmed are told again; null: all are confirmed.</summary>
+    /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
     public DateTimeOffset? RepeatAt { get; private set; }
 
     public void Recover(ImmutableArray<OwedEnd> ends)
@@ -30,7 +27,7 @@ internal sealed class PendingNotifications
         foreach (var end in ends) Add(end);
     }
 
-    /// <summary>The entry is in the journal.</summary>
+    /// <summary>Applies an entry that has been persisted.</summary>
     public void Apply(PartitionEvents entry)
     {
         if (entry.OwesEnds)
@@ -39,7 +36,7 @@ internal sealed class PendingNotifications
         if (owed.Count == 0) RepeatAt = null;
     }
 
-    /// <summary>What is to be told now.</summary>
+    /// <summary>Returns the results to send now: the unsent ones, or all of them if a resend is due.</summary>
     public ImmutableArray<OwedEnd> Due(DateTimeOffset now)
     {
         if (owed.Count == 0) return [];

@@ -5,7 +5,7 @@ namespace Dcron.Actors.Primitives;
 
 internal static class Batches
 {
-    /// <summary>The items in parts of at most <paramref name="most"/>, each copied once.</summary>
+    /// <summary>Splits the items into batches of at most <paramref name="most"/>, copying each item once.</summary>
     public static IEnumerable<ImmutableArray<T>> InParts<T>(this List<T> items, int most)
     {
         for (var from = 0; from < items.Count; from += most)

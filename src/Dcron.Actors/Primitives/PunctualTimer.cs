@@ -1,6 +1,6 @@
 namespace Dcron.Actors.Primitives;
 
-/// <summary>A timer with a thread of its own. Those of the runtime go by the kernel's coarse clock, and so are up to 4 ms late on Linux.</summary>
+/// <summary>A timer with a dedicated thread. The runtime's timers use the kernel's coarse clock, and so are up to 4 ms late on Linux.</summary>
 internal sealed class PunctualTimer : ITimer
 {
     private readonly object gate = new();
@@ -15,7 +15,7 @@ internal sealed class PunctualTimer : ITimer
         new Thread(Run) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
     }
 
-    /// <param name="period">It rings once for each change, so this must be infinite.</param>
+    /// <param name="period">Must be infinite: the timer fires once per call.</param>
     public bool Change(TimeSpan dueTime, TimeSpan period)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(period, Timeout.InfiniteTimeSpan);
@@ -23,7 +23,7 @@ internal sealed class PunctualTimer : ITimer
         {
             var before = due;
             due = dueTime == Timeout.InfiniteTimeSpan ? long.MaxValue : clock.GetTimestamp() + (long)(dueTime.TotalSeconds * clock.TimestampFrequency);
-            // For a later time it may sleep on, and looks again when it wakes.
+            // A later due time needs no signal: the thread checks again when it wakes.
             if (due < before) Monitor.Pulse(gate);
             return !disposed;
         }

@@ -2,10 +2,7 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Primitives;
 
-/// <summary>
-/// Tells an actor to <see cref="Wake"/> at an instant of the wall clock. A wake-up is only a hint: the wait is monotonic and capped, so that after a step of
-/// the clock the actor looks at the time again within the cap, finds itself early, and asks anew.
-/// </summary>
+/// <summary>Sends <see cref="Wake"/> to an actor at a wall-clock time. A wake-up is only a hint: the wait is monotonic and capped, so that the actor notices a clock step within the cap and sets the timer again.</summary>
 internal sealed class WakeTimer : IDisposable
 {
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
@@ -20,11 +17,11 @@ internal sealed class WakeTimer : IDisposable
 
     private WakeTimer(TimeProvider clock, ITimer timer) => (this.clock, this.timer) = (clock, timer);
 
-    /// <summary>One that costs a thread, and is late by less than a millisecond. Any clock but the machine's is on time by itself.</summary>
+    /// <summary>Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system clock need no thread.</summary>
     public static WakeTimer Punctual(TimeProvider clock, IActorRef actor) =>
         clock == TimeProvider.System ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender))) : new(clock, actor);
 
-    /// <summary>Wakes at <paramref name="when"/>, at once if that is past; null: not at all. Replaces what was asked before.</summary>
+    /// <summary>Replaces the pending wake-up. A past time fires at once, and null cancels it.</summary>
     public void At(DateTimeOffset? when)
     {
         if (when is not { } instant)
@@ -36,14 +33,14 @@ internal sealed class WakeTimer : IDisposable
         var wait = instant - clock.GetUtcNow();
         if (wait < TimeSpan.Zero) wait = TimeSpan.Zero;
         if (wait > LongestWait) wait = LongestWait;
-        // Timers count whole milliseconds and drop the rest; rounding up spares a wake-up just before the time.
+        // Timers truncate to whole milliseconds. Rounding up avoids a wake-up just before the time.
         timer.Change(timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
     }
 
     public void Dispose() => timer.Dispose();
 }
 
-/// <summary>From an actor's own <see cref="WakeTimer"/>: the instant that it asked for may have come.</summary>
+/// <summary>Sent by an actor's <see cref="WakeTimer"/> when the requested time may have arrived.</summary>
 internal sealed class Wake : INotInfluenceReceiveTimeout
 {
     public static readonly Wake Instance = new();

@@ -2,7 +2,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>A node that is away while its commands may still be running. Once it is removed from the cluster, only its attempts name it.</summary>
+/// <summary>A disconnected node whose commands may still be running. After its removal from the cluster, only its attempts refer to it.</summary>
 /// <param name="Until">When the first of its attempts becomes lost.</param>
 public sealed record AwaitedNode(string Name, DateTimeOffset Until, int Attempts)
 {

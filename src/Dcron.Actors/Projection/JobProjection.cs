@@ -2,13 +2,13 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>The picture of this node: made by its <see cref="ProjectionActor"/>, read by whoever shows jobs.</summary>
-/// <param name="firstWithin">How long a reader waits for the first whole picture.</param>
+/// <summary>Holds this node's read model, which its <see cref="ProjectionActor"/> builds.</summary>
+/// <param name="firstWithin">How long a reader waits for the first complete read model.</param>
 public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJobProjection
 {
     private static readonly TimeSpan OwnChangesWithin = TimeSpan.FromSeconds(2);
 
-    // Whoever keeps looking at withheld jobs is told of so many in a second.
+    // Rate limit for refreshing withheld jobs while readers keep asking for them.
     private const double ViewsPerSecond = 4000;
 
     private volatile Shown latest = new(JobReadModel.Empty, 0);
@@ -28,7 +28,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
 
     public JobReadModel Cached => latest.Picture;
 
-    /// <summary>Told the number of a change that somebody waits to see.</summary>
+    /// <summary>Called with the number of a change that a reader is waiting for.</summary>
     internal Action<long> Wanted { get; set; } = _ => { };
 
     /// <summary>The number of the last change that was made through this node.</summary>
@@ -76,11 +76,11 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         return FreshAsync(cancel);
     }
 
-    /// <summary>Something was changed, or may have been, through this node: whoever reads from now on is to see it.</summary>
+    /// <summary>Records a possible change made through this node, which later reads must reflect.</summary>
     public void NoteChange() => Interlocked.Increment(ref written);
 
-    /// <summary>To be called by one at a time.</summary>
-    /// <param name="change">The last change of this node that the picture has.</param>
+    /// <summary>Not thread-safe: call it from one thread at a time.</summary>
+    /// <param name="change">The last change made through this node that the read model includes.</param>
     internal void Show(JobReadModel picture, long change)
     {
         var before = latest;
@@ -88,7 +88,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         before.Replaced.TrySetResult();
     }
 
-    /// <summary>The picture has the fires of so many jobs only as far as somebody has looked.</summary>
+    /// <summary>Sets the number of jobs whose runs are updated only when a reader asks.</summary>
     internal void NoteWithheld(int jobs)
     {
         withheld = jobs;

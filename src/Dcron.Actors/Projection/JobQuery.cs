@@ -4,11 +4,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>Which jobs, and in which order. What is null does not matter.</summary>
+/// <summary>Filter and sort order for a job list. Null filters are ignored.</summary>
 /// <param name="Text">Words that must all occur in the name, the description, the labels or the command, whatever their case.</param>
 /// <param name="State">One of <see cref="JobView.States"/>.</param>
 /// <param name="Outcome">How the latest execution ended: the name of an <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
-/// <param name="Node">Something of the job is armed or runs there.</param>
+/// <param name="Node">Matches jobs with an attempt that is armed or running on this node.</param>
 public sealed record JobQuery(string? Text, JobLabel? Label, string? State, string? Outcome, string? Node, JobSort Sort, bool Descending)
 {
     /// <summary>All jobs by name.</summary>
@@ -21,7 +21,7 @@ public sealed record JobQuery(string? Text, JobLabel? Label, string? State, stri
     public IReadOnlySet<JobId>? First { get; init; }
 }
 
-/// <summary>Jobs that are equal in it come by name; those that have no such time come last in either direction.</summary>
+/// <summary>Sort key for job lists. Ties sort by name, and jobs without the time come last in either direction.</summary>
 public enum JobSort
 {
     Name = 0,
@@ -32,23 +32,23 @@ public enum JobSort
     /// <summary>When the latest execution ended.</summary>
     Last = 2,
 
-    /// <summary>As <see cref="JobView.States"/> has them.</summary>
+    /// <summary>In the order of <see cref="JobView.States"/>.</summary>
     State = 3,
 }
 
-/// <summary>A part of the jobs that a query finds.</summary>
-/// <param name="Total">Of all that it finds.</param>
+/// <summary>One page of a query's results.</summary>
+/// <param name="Total">Number of matches across all pages.</param>
 public sealed record JobSelection(IReadOnlyList<JobView> Items, int Total)
 {
-    /// <summary>Where the rest begins; null: there is no more.</summary>
+    /// <summary>Cursor for the next page. Null on the last page.</summary>
     public JobPlace? Next { get; init; }
 }
 
-/// <summary>The place of a job in an order. It stays what it is when jobs come and go before it.</summary>
-/// <param name="Key">What the order goes by; 0 where that is the name alone.</param>
+/// <summary>A pagination cursor: a job's position in a sort order. It stays valid when other jobs are added or removed.</summary>
+/// <param name="Key">The sort key. 0 when sorting by name.</param>
 public readonly record struct JobPlace(long Key, JobId Job);
 
-/// <summary>A query made ready to look at many jobs.</summary>
+/// <summary>A query prepared for matching many jobs.</summary>
 internal sealed class JobFilter(JobQuery query)
 {
     private readonly int state = query.State is null ? -1 : JobView.States.IndexOf(query.State);
@@ -64,7 +64,7 @@ internal sealed class JobFilter(JobQuery query)
         if (query.Where?.Invoke(row.Job) == false) return false;
         foreach (var word in words)
             if (!row.Text.Contains(word, StringComparison.Ordinal)) return false;
-        // The text knows no capitals, but tells most of those apart that do not have the label.
+        // The lowercase text is a fast prefilter for the exact label check.
         return query.Label is not { } exact || (row.Text.Contains(label, StringComparison.Ordinal) && exact.IsOn(row.Job.Definition));
     }
 
