@@ -6,7 +6,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>All jobs as this node knew them at one moment.</summary>
+/// <summary>An immutable snapshot of all jobs, as known to this node.</summary>
 public sealed class JobReadModel
 {
     public static readonly JobReadModel Empty = Of([], 0, complete: false, staleSince: null);
@@ -15,7 +15,7 @@ public sealed class JobReadModel
 
     private readonly JobRows rows;
 
-    // Many who look at the same moment look at the same pages.
+    // Page cache: concurrent readers tend to request the same pages.
     private readonly ConcurrentDictionary<(JobQuery, JobPlace?, int, int), JobSelection> selections = new();
     private IReadOnlyList<JobView>? running;
 
@@ -26,37 +26,37 @@ public sealed class JobReadModel
         (Version, Complete, StaleSince) = (version, complete, staleSince);
     }
 
-    /// <summary>Grows with each picture of this process.</summary>
+    /// <summary>Increases with each read model that this process builds.</summary>
     public long Version { get; }
 
-    /// <summary>False until every part of the scheduler has told all of its jobs once.</summary>
+    /// <summary>False until every partition has sent all of its jobs once.</summary>
     public bool Complete { get; }
 
-    /// <summary>Since when no scheduler has told of changes; null: it is live.</summary>
+    /// <summary>When updates from the scheduler stopped. Null while the read model is live.</summary>
     public DateTimeOffset? StaleSince { get; }
 
     public int Count => rows.Count;
 
-    /// <summary>By name.</summary>
+    /// <summary>All jobs, sorted by name.</summary>
     public IReadOnlyList<JobView> Jobs { get; }
 
-    /// <summary>Jobs with an attempt that runs, by name.</summary>
+    /// <summary>Jobs with a running attempt, sorted by name.</summary>
     public IReadOnlyList<JobView> Running => running ??= FindRunning();
 
     /// <summary>Nodes with awaited attempts, by name.</summary>
     public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.In(Open);
 
-    /// <summary>Of few jobs there is anything.</summary>
+    /// <summary>Entries exist only for the few jobs with leftover or unrecorded executions.</summary>
     public ImmutableDictionary<JobId, JobRemains> Remains { get; }
 
-    /// <param name="left">What still runs of jobs that are deleted; null: nothing.</param>
+    /// <param name="left">Executions of deleted jobs that are still running, if any.</param>
     public static JobReadModel Of(
         IEnumerable<JobView> jobs, long version, bool complete, DateTimeOffset? staleSince, IEnumerable<ExecutionView>? left = null) => new(
         JobRows.Empty.With(jobs.Select(j => KeyValuePair.Create<JobId, JobView?>(j.Definition.Name, j))),
         (left ?? []).GroupBy(open => open.Id.Job).ToImmutableDictionary(job => job.Key, job => new JobRemains([.. job], [])), version, complete, staleSince);
 
-    /// <summary>The next picture.</summary>
-    /// <param name="changes">Jobs as they are now; null: there is none of that name any more.</param>
+    /// <summary>Builds the next version.</summary>
+    /// <param name="changes">The new state of each changed job. Null for a deleted job.</param>
     internal JobReadModel With(
         IReadOnlyDictionary<JobId, JobView?> changes,
         ImmutableDictionary<JobId, JobRemains> remains,
@@ -64,41 +64,41 @@ public sealed class JobReadModel
         DateTimeOffset? staleSince) =>
         new(rows.With(changes), remains, Version + 1, complete, staleSince);
 
-    /// <summary>The same moment, with what is seen of each block of jobs.</summary>
+    /// <summary>Builds a filtered copy of this version by mapping each block of rows.</summary>
     internal JobReadModel Through(Func<JobRow[], JobRow[]> see, ImmutableDictionary<JobId, JobRemains> remains) =>
         new(rows.Through(see), remains, Version, Complete, StaleSince);
 
     public JobView? Find(JobId job) => rows.IndexOf(job) is >= 0 and var index ? rows[index].Job : null;
 
-    /// <summary>All that is open of a job of that name, be it deleted or not.</summary>
+    /// <summary>The open executions of the named job, even if it is deleted.</summary>
     public ImmutableArray<ExecutionView> OpenOf(JobId job) => Find(job)?.Open ?? Remains.GetValueOrDefault(job, JobRemains.None).Left;
 
     public bool IsOpen(ExecutionId execution) => OpenOf(execution.Job).Any(open => open.Id == execution);
 
-    /// <summary>Whether the history may have only a part of the execution: then that part says nothing of how it ends.</summary>
+    /// <summary>Whether the history's record of the execution may be incomplete, and so does not show its outcome.</summary>
     public bool IsUnsettled(ExecutionId execution) =>
         IsOpen(execution) || (Remains.TryGetValue(execution.Job, out var remains) && remains.Unrecorded.Contains(execution));
 
-    /// <summary>Those that were due from one instant and before another, at most so many of them, the latest first; of one job or of all (null).</summary>
+    /// <summary>Unsettled executions due in [from, to), latest first, of one job or (if null) of all jobs.</summary>
     /// <inheritdoc cref="IsUnsettled"/>
     public ImmutableArray<ExecutionId> Unsettled(JobId? job, DateTimeOffset from, DateTimeOffset to, int most)
     {
-        // Of what no node has had yet, nothing is recorded.
+        // The history has no record of an execution that no node has received yet.
         var open = (job is { } one ? OpenOf(one) : Open).Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced)).Select(o => o.Id);
         var remains = job is null ? Remains.Values : Remains.TryGetValue(job.Value, out var its) ? [its] : [];
         return [.. open.Concat(remains.SelectMany(r => r.Unrecorded)).Where(id => id.Due >= from && id.Due < to).OrderByDescending(id => id.Due).Take(most)];
     }
 
-    /// <summary>All that is open, of deleted jobs as well.</summary>
+    /// <summary>All open executions, including those of deleted jobs.</summary>
     public IEnumerable<ExecutionView> Open => Jobs.SelectMany(job => job.Open).Concat(Left);
 
-    /// <summary>What still runs of jobs that are deleted.</summary>
+    /// <summary>Executions of deleted jobs that are still running.</summary>
     public IEnumerable<ExecutionView> Left => Remains.Values.SelectMany(remains => remains.Left);
 
-    /// <summary>Of the jobs that the query finds, <paramref name="limit"/> after the first <paramref name="offset"/>.</summary>
+    /// <summary>Returns a page of matching jobs by offset.</summary>
     public JobSelection Select(JobQuery query, int offset, int limit) => Select(query, null, offset, limit);
 
-    /// <summary>Of the jobs that the query finds, <paramref name="limit"/> that come after <paramref name="after"/>, whether or not that job is still there.</summary>
+    /// <summary>Returns the page of matching jobs after a cursor, even if the cursor's job no longer exists.</summary>
     public JobSelection Select(JobQuery query, JobPlace? after, int limit) => Select(query, after, 0, limit);
 
     private JobSelection Select(JobQuery query, JobPlace? after, int offset, int limit)
@@ -117,7 +117,7 @@ public sealed class JobReadModel
         var filter = new JobFilter(query);
         var backwards = query is { Sort: JobSort.Name, Descending: true };
         Position? behind = after is { } place ? new Position(place.Key, Turned(HalfStepOf(place.Job))) : null;
-        // The first of them so far, the last of these in front: most jobs of a long list are compared with that one alone.
+        // A bounded heap of the first matches, with the last of them on top. Most jobs of a long list need only one comparison.
         var first = new PriorityQueue<JobView, Position>();
         var wanted = (int)Math.Min((long)offset + limit, rows.Count);
         var (total, left, index) = (0, 0, -1);
@@ -147,7 +147,7 @@ public sealed class JobReadModel
 
     private static JobPlace PlaceOf(JobView job, JobQuery query) => new(JobRow.Of(job).KeyIn(query.Sort, query.Descending), job.Definition.Name);
 
-    // Twice its index; between those of its neighbours where the job is not there.
+    // Twice the job's index, so that a missing job gets an odd position between its neighbours.
     private int HalfStepOf(JobId job) => rows.IndexOf(job) is >= 0 and var index ? 2 * index : 2 * ~rows.IndexOf(job) - 1;
 
     private List<JobView> FindRunning()
@@ -159,7 +159,7 @@ public sealed class JobReadModel
         return found;
     }
 
-    /// <summary>A later one is the smaller, as the queue has the smallest in front.</summary>
+    /// <summary>Compares in reverse order, because the priority queue is a min-heap.</summary>
     private readonly record struct Position(long Key, int Index) : IComparable<Position>
     {
         public int CompareTo(Position other) => Key != other.Key ? other.Key.CompareTo(Key) : other.Index.CompareTo(Index);

@@ -4,9 +4,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>The pictures of a node as somebody sees them who may not see all. Of each new one it looks only at the blocks that have changed.</summary>
-/// <param name="show">A job as it is seen, alike in all that lists search and sort by; null: it is not seen.</param>
-/// <param name="showRemains">The same of what is left of one, and whether that job is seen.</param>
+/// <summary>Filters a node's read models for a caller with restricted access. Only changed blocks are filtered again.</summary>
+/// <param name="show">Returns the caller's view of a job, or null to hide it. It must not change the fields that lists search and sort by.</param>
+/// <param name="showRemains">Does the same for a job's remains. The second argument is whether the job is visible.</param>
 public sealed class JobReadModelFilter(IJobProjection whole, Func<JobView, JobView?> show, Func<JobRemains, bool, JobRemains?> showRemains) : IJobProjection
 {
     private readonly ConditionalWeakTable<JobReadModel, JobReadModel> pictures = [];

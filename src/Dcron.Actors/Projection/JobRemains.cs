@@ -3,9 +3,9 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>What there is of a job besides its view.</summary>
-/// <param name="Left">What still runs of it though it is deleted.</param>
-/// <param name="Unrecorded">Executions that are over, and of which the history may yet have only a part.</param>
+/// <summary>A job's executions that its view does not include.</summary>
+/// <param name="Left">Executions that are still running although the job is deleted.</param>
+/// <param name="Unrecorded">Finished executions whose history record may still be incomplete.</param>
 public sealed record JobRemains(ImmutableArray<ExecutionView> Left, ImmutableArray<ExecutionId> Unrecorded)
 {
     public static readonly JobRemains None = new([], []);

@@ -5,15 +5,15 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>A job and what lists filter and sort by, computed once per change.</summary>
+/// <summary>A job with the values that lists filter and sort by, computed once per change.</summary>
 /// <remarks>A class, because on a busy node each version of the read model copies every block of rows.</remarks>
-/// <param name="Text">All that is searched, in lower case, each part on a line of its own.</param>
-/// <param name="State">Its place in <see cref="JobView.States"/>.</param>
-/// <param name="Next">Ticks of the next due time; 0: there is none.</param>
-/// <param name="Last">Ticks of the latest end; 0: there has been none.</param>
+/// <param name="Text">The searchable text in lower case, one field per line.</param>
+/// <param name="State">Index in <see cref="JobView.States"/>.</param>
+/// <param name="Next">Ticks of the next due time, or 0 if there is none.</param>
+/// <param name="Last">Ticks of the end of the latest execution, or 0 if there is none.</param>
 internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, long Last, Outcome? Outcome, byte State, bool Runs)
 {
-    /// <param name="before">The row of this job until now.</param>
+    /// <param name="before">The job's previous row, whose text is reused if the version is unchanged.</param>
     public static JobRow Of(JobView job, JobRow? before = null) => new(
         job.Definition.Name,
         job,
@@ -24,7 +24,7 @@ internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, l
         (byte)JobView.States.IndexOf(job.State),
         job.Runs);
 
-    /// <summary>The smaller comes first.</summary>
+    /// <summary>Smaller keys sort first.</summary>
     public long KeyIn(JobSort sort, bool descending) => sort switch
     {
         JobSort.Name => 0,
@@ -34,7 +34,7 @@ internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, l
         _ => throw new ArgumentOutOfRangeException(nameof(sort), sort, "Jobs cannot be sorted by this."),
     };
 
-    /// <summary>How a label is found in <see cref="Text"/>.</summary>
+    /// <summary>The line that represents a label in <see cref="Text"/>.</summary>
     public static string LineOf(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
 
     private static string TextOf(JobDefinition job) =>

@@ -3,14 +3,14 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>Jobs in the order of their names, in blocks: a change copies only its own block.</summary>
+/// <summary>Jobs sorted by name and stored in blocks, so that a change copies only its own block.</summary>
 internal sealed class JobRows
 {
     public const int MaxInBlock = 512;
 
     public static readonly JobRows Empty = new([]);
 
-    // None is empty.
+    // No block is empty.
     private readonly JobRow[][] blocks;
 
     // The index of the first row of each block.
@@ -42,7 +42,7 @@ internal sealed class JobRows
         }
     }
 
-    /// <summary>Where the job is; the complement of where it would be, if it is not there.</summary>
+    /// <summary>The job's index, or the bitwise complement of its insertion point if it is missing.</summary>
     public int IndexOf(JobId job)
     {
         var block = blocks.AsSpan().BinarySearch(new Named(job));
@@ -53,7 +53,7 @@ internal sealed class JobRows
         return at >= 0 ? starts[block] + at : ~(starts[block] + ~at);
     }
 
-    /// <param name="changes">Jobs as they are now; null: there is none of that name any more.</param>
+    /// <param name="changes">The new state of each changed job. Null for a deleted job.</param>
     public JobRows With(IEnumerable<KeyValuePair<JobId, JobView?>> changes)
     {
         var sorted = changes.ToList();
@@ -64,7 +64,7 @@ internal sealed class JobRows
         for (var i = 0; i == 0 || i < blocks.Length; i++)
         {
             var from = done;
-            // What comes before the first of the next block belongs to this one.
+            // Changes that sort before the next block's first row belong to this block.
             while (done < sorted.Count && (i + 1 >= blocks.Length || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0)) done++;
             var block = i < blocks.Length ? blocks[i] : [];
             if (done == from) changed.Add(block);
@@ -77,7 +77,7 @@ internal sealed class JobRows
 
     public JobRows Through(Func<JobRow[], JobRow[]> see) => new([.. blocks.Select(see).Where(block => block.Length > 0)]);
 
-    // Nearly all changes are fires, which need only one copy of the block. Null: a job was added or removed.
+    // Fast path for runs, which are nearly all changes and need one copy of the block. Returns null if a job was added or removed.
     private static JobRow[]? Replace(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {
         JobRow[]? copy = null;
@@ -105,7 +105,7 @@ internal sealed class JobRows
         return merged;
     }
 
-    // Split in halves, so that each has room for more.
+    // Splits an oversized block into half-size blocks, so that each has room to grow.
     private static void AddTo(List<JobRow[]> blocks, List<JobRow> rows)
     {
         if (rows.Count > MaxInBlock) blocks.AddRange(rows.Chunk(MaxInBlock / 2));

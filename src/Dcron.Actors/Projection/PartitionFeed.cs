@@ -3,7 +3,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>What a projection has heard of one partition, and whether anything of it is missing.</summary>
+/// <summary>Tracks the stream of updates from one partition and detects gaps in it.</summary>
 internal sealed class PartitionFeed(DateTimeOffset since)
 {
     private IActorRef? from;
@@ -11,16 +11,16 @@ internal sealed class PartitionFeed(DateTimeOffset since)
     private long number;
     private HashSet<JobId> untold = [];
 
-    /// <summary>Something has been missed: nothing more is taken before it begins anew.</summary>
+    /// <summary>True after a missed update. Updates are ignored until the stream restarts.</summary>
     public bool Broken { get; private set; }
 
-    /// <summary>It has told all of its jobs since it began.</summary>
+    /// <summary>Whether the partition has sent all of its jobs since the stream last restarted.</summary>
     public bool Whole { get; private set; }
 
-    /// <summary>It has done so once.</summary>
+    /// <summary>Whether the partition has sent all of its jobs at least once.</summary>
     public bool Known { get; private set; }
 
-    /// <summary>When it was last heard and all of it known.</summary>
+    /// <summary>When the last update of a complete stream arrived.</summary>
     public DateTimeOffset LiveAt { get; private set; } = since;
 
     public long Mark { get; private set; }
@@ -28,11 +28,11 @@ internal sealed class PartitionFeed(DateTimeOffset since)
     /// <inheritdoc cref="JobsUpdate.Withheld"/>
     public int Withheld { get; private set; }
 
-    /// <param name="known">The jobs of the partition that the picture has; asked for only when it begins anew.</param>
-    /// <returns>What is gone by this message; null: it is not to be taken.</returns>
+    /// <param name="known">Lists the partition's jobs in the read model. Called only when the stream restarts.</param>
+    /// <returns>The jobs that the update removes. Null if the update must be ignored.</returns>
     public IReadOnlyCollection<JobId>? Take(JobsUpdate told, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
     {
-        // The last words of a scheduler that has been replaced.
+        // Ignore late updates from a replaced scheduler.
         if (told.Term < term) return null;
         if (told.Number == 1) Begin(told, sender, known());
         else if (Broken || !sender.Equals(from) || told.Number != number + 1)

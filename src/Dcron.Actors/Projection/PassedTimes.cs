@@ -2,22 +2,19 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>
-/// Sees to it that the next due time of a job lies ahead. The scheduler tells of a job when something happens to it, and a due time may
-/// pass without that: it was skipped beforehand, or waits for a node.
-/// </summary>
+/// <summary>Keeps each job's next due time in the future. The scheduler sends a job only when it changes, and a due time can pass without a change if it was skipped in advance or is waiting for a node.</summary>
 internal sealed class PassedTimes
 {
     private readonly PriorityQueue<JobId, DateTimeOffset> queue = new();
 
-    /// <param name="before">The job as it was; null: there was none.</param>
+    /// <param name="before">The job's previous view. Null for a new job.</param>
     public void Note(JobView job, JobView? before)
     {
-        // One that changes a hundred times before its due time is not looked at a hundred times then.
+        // Enqueue each due time once, however often the job changes before it.
         if (job.Next.Length > 1 && (before is null || before.Next.IsEmpty || before.Next[0] != job.Next[0])) queue.Enqueue(job.Definition.Name, job.Next[0]);
     }
 
-    /// <summary>The jobs whose next due time has passed, without it. The last one that is known stays.</summary>
+    /// <summary>Returns the jobs whose next due time has passed, with that time removed. The last known due time is kept.</summary>
     public IEnumerable<JobView> Take(DateTimeOffset now, Func<JobId, JobView?> find)
     {
         while (queue.TryPeek(out var name, out var due) && due <= now)

@@ -6,10 +6,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>
-/// Keeps a node's picture of all jobs; one on every node with role api, at /user/projection. Asks the scheduler's partitions to tell it of
-/// their jobs, again and again, and anew where something was missed. When it dies it begins with nothing; readers keep the last picture.
-/// </summary>
+/// <summary>Maintains the read model of all jobs. Runs on every API node at /user/projection. It keeps renewing its subscription to the scheduler's partitions, and requests a full reload after a gap. A restart loses its state, but readers keep the last read model.</summary>
 internal sealed class ProjectionActor : UntypedActor
 {
     public const string Name = "projection";
@@ -45,7 +42,7 @@ internal sealed class ProjectionActor : UntypedActor
     {
         var self = Self;
         projection.Wanted = change => self.Tell(new ChangeWanted(change), ActorRefs.NoSender);
-        // A reader that began to wait before this actor started has told nobody.
+        // A reader may have started waiting before the callback was set.
         wanted = projection.Written;
         Work();
     }
@@ -98,7 +95,7 @@ internal sealed class ProjectionActor : UntypedActor
         }
     }
 
-    // From another node the same definition comes again and again, each time as another object.
+    // Remote updates deserialize an unchanged definition into a new object each time. Reuse the existing one.
     private static JobView WithKnown(JobView job, JobView? before) =>
         before is null || ReferenceEquals(before.Definition, job.Definition) || !before.Definition.Equals(job.Definition) ? job : job with { Definition = before.Definition };
 
@@ -114,7 +111,7 @@ internal sealed class ProjectionActor : UntypedActor
         if (stale is null) foreach (var job in passed.Take(now, Find)) changed[job.Definition.Name] = job;
         var mark = feeds.Length == 0 ? 0 : feeds.Min(f => f.Mark);
         var news = changed.Count > 0 || IsComplete != picture.Complete || stale is null != picture.StaleSince is null;
-        // Whoever waits for a change of his own does not wait for the others'.
+        // Publish at once if a reader is waiting for its own change.
         if (mark > shownMark || (news && now.Reaches(showAt, LongestBetween))) Show(now, stale, mark);
         timer.At(news && showAt < askAt ? showAt : askAt);
     }
@@ -140,7 +137,7 @@ internal sealed class ProjectionActor : UntypedActor
     {
         picture = picture.With(changed, remains, IsComplete, stale);
 
-        // Many changes touch every block, so a picture then costs as much as all jobs.
+        // Publish less often under load: many changes touch every block, which costs as much as a full rebuild.
         var pause = TimeSpan.FromMilliseconds(Math.Clamp(changed.Count, Between.TotalMilliseconds, LongestBetween.TotalMilliseconds));
         changed.Clear();
         (shownMark, showAt) = (mark, now + pause);

@@ -6,12 +6,12 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Journal entry of the keeper of calendars and of each partition: what changed. As a snapshot: all that there is.</summary>
+/// <summary>Journal entry of the calendar actor and of each partition, with the changed calendars. As a snapshot, it holds all calendars.</summary>
 public sealed record CalendarEntry(long Version, ImmutableArray<CalendarDefinition> Put, ImmutableArray<CalendarId> Deleted)
 {
     public static CalendarEntry Of(CalendarCatalogue all) => new(all.Version, [.. all.All.Values], []);
 
-    /// <summary>What leads from one catalogue to another.</summary>
+    /// <summary>The difference between two catalogues.</summary>
     public static CalendarEntry Between(CalendarCatalogue from, CalendarCatalogue to) => new(
         to.Version,
         [.. to.All.Values.Where(c => from.Find(c.Name)?.Equals(c) != true)],
@@ -23,7 +23,7 @@ public sealed record CalendarEntry(long Version, ImmutableArray<CalendarDefiniti
 /// <summary>Client to scheduler; answered by <see cref="CalendarFound"/>.</summary>
 public sealed record FindCalendar(CalendarId Calendar);
 
-/// <param name="Calendar">Null: there is none of that name.</param>
+/// <param name="Calendar">Null if the calendar does not exist.</param>
 public sealed record CalendarFound(CalendarDefinition? Calendar);
 
 /// <summary>Client to scheduler; answered by <see cref="CalendarsListed"/>.</summary>
@@ -32,16 +32,16 @@ public sealed record ListCalendars;
 /// <param name="Items">In order of name.</param>
 public sealed record CalendarsListed(ImmutableArray<CalendarSummary> Items);
 
-// Within one scheduler, so no serializer knows it.
+// The following messages stay within one scheduler and have no serializer.
 
-/// <summary>Keeper to partition, until answered by <see cref="CalendarsRecorded"/>: these are all the calendars.</summary>
+/// <summary>Calendar actor to partition: the full catalogue. Resent until answered by <see cref="CalendarsRecorded"/>.</summary>
 internal sealed record CalendarsUpdate(CalendarCatalogue Catalogue, IActorRef Keeper);
 
-/// <summary>Partition to keeper: that version is durable here, and what it takes back is taken back but for these nodes, which have not answered.</summary>
+/// <summary>Partition to calendar actor: the version is durable, and the affected attempts are revoked, except on the nodes that did not respond.</summary>
 internal sealed record CalendarsRecorded(int Partition, long Version, IReadOnlyList<string> Unreached);
 
-/// <summary>Keeper to partition: who names this calendar? From here on nobody may, until the calendars are told again. Answered by <see cref="CalendarUsers"/>.</summary>
+/// <summary>Calendar actor to partition: list the jobs that use this calendar, and reject new uses until the next catalogue update. Answered by <see cref="CalendarUsers"/>.</summary>
 internal sealed record AskCalendarUsers(CalendarId Calendar, IActorRef Keeper);
 
-/// <param name="First">Of the jobs, a few.</param>
+/// <param name="First">The first few of the jobs.</param>
 internal sealed record CalendarUsers(int Partition, CalendarId Calendar, int Count, IReadOnlyList<JobId> First);

@@ -1,6 +1,6 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>What a <see cref="ClusterStateActor"/> held.</summary>
-/// <param name="Term">Of the scheduler that took it: whoever belongs to an earlier one does not begin from it.</param>
-/// <param name="State">An entry of that keeper.</param>
+/// <summary>Snapshot of a <see cref="ClusterStateActor"/>.</summary>
+/// <param name="Term">The term in which it was taken. An actor of an earlier term does not recover from it.</param>
+/// <param name="State">The state, as one of that actor's journal entries.</param>
 internal sealed record ClusterStateSnapshot(long Term, object State);

@@ -3,16 +3,16 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Client to scheduler: give this node nothing new, and take back what has not started there. Answered by <see cref="DrainAnswer"/>.</summary>
+/// <summary>Client to scheduler: place no new attempts on the node, and revoke its pending ones. Answered by <see cref="DrainAnswer"/>.</summary>
 public sealed record DrainNode(string Node, string Reason, string By)
 {
-    /// <summary>When a drain that is restored from a backup began; null: now.</summary>
+    /// <summary>Start time of a drain restored from a backup. Null means now.</summary>
     public DateTimeOffset? At { get; init; }
 }
 
 /// <summary>Client to scheduler: the node may work again. Answered by <see cref="DrainAnswer"/>.</summary>
 public sealed record UndrainNode(string Node);
 
-/// <summary>It is durable.</summary>
-/// <param name="Drain">As it is now, or was until now; null: the node was not drained.</param>
+/// <summary>Sent once the change is durable.</summary>
+/// <param name="Drain">The current drain, or the one that just ended. Null if the node was not drained.</param>
 public sealed record DrainAnswer(JobChange Change, Drain? Drain);

@@ -5,23 +5,23 @@ using Dcron.Core.History;
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a history actor: executions of a job, newest due time first, without output; answered by <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
-/// <param name="Cursor">As returned in <see cref="Page{T}.Next"/>; null: from the newest.</param>
+/// <param name="Cursor">The previous <see cref="Page{T}.Next"/>. Null for the first page.</param>
 public sealed record ListExecutions(JobId Job, string? Cursor, int Limit);
 
 public sealed record ExecutionsListed(Page<RecordedExecution> Page);
 
-/// <summary>Client to a history actor: executions of whatever job, newest due time first, without output; answered by <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
-/// <param name="Cursor">As returned in <see cref="Page{T}.Next"/>; null: from the newest.</param>
+/// <summary>Client to a history actor: executions of all jobs, newest due time first, without output. Answered by <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
+/// <param name="Cursor">The previous <see cref="Page{T}.Next"/>. Null for the first page.</param>
 public sealed record SearchExecutions(ExecutionQuery Query, string? Cursor, int Limit);
 
 /// <summary>Client to a history actor: executions counted by due time; answered by <see cref="ChartRead"/> or <see cref="HistoryFailed"/>.</summary>
-/// <param name="Job">Null: of all jobs.</param>
+/// <param name="Job">Null for all jobs.</param>
 public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, JobId? Job)
 {
-    /// <summary>So many fit one message, and one statement of every store.</summary>
+    /// <summary>The most that fit in one message, and in one statement of every store.</summary>
     public const int MaxExcept = 5_000;
 
-    /// <summary>Executions that are not counted: the history may have only a part of them.</summary>
+    /// <summary>Executions to exclude, because their history records may be incomplete.</summary>
     public ImmutableArray<ExecutionId> Except { get; init; } = [];
 }
 
@@ -30,22 +30,19 @@ public sealed record ChartRead(HistoryChart Chart);
 /// <summary>Client to a history actor: one execution with its output; answered by <see cref="ExecutionFound"/> or <see cref="HistoryFailed"/>.</summary>
 public sealed record FindExecution(ExecutionId Id);
 
-/// <param name="Execution">Null: it is not recorded.</param>
+/// <param name="Execution">Null if the history has no record of it.</param>
 public sealed record ExecutionFound(RecordedExecution? Execution);
 
-/// <summary>Client to a history actor: what is recorded of the due times after one instant and through another; answered by <see cref="RangeRead"/> or <see cref="HistoryFailed"/>.</summary>
+/// <summary>Client to a history actor: the records of a job's due times in (After, Through]. Answered by <see cref="RangeRead"/> or <see cref="HistoryFailed"/>.</summary>
 public sealed record ReadRange(JobId Job, DateTimeOffset After, DateTimeOffset Through);
 
 public sealed record RangeRead(RecordedRange Range);
 
-/// <summary>
-/// Client to a history actor that <see cref="HistoryHealth.Summarizes"/>: the due times of all jobs after one instant and through another; answered by
-/// <see cref="SummaryRead"/> or <see cref="HistoryFailed"/>.
-/// </summary>
-/// <param name="Behind">As returned in <see cref="SummaryRead.Next"/>; null: from the first job.</param>
+/// <summary>Client to a history actor: summarize the due times of all jobs in (After, Through]. Requires <see cref="HistoryHealth.Summarizes"/>. Answered by <see cref="SummaryRead"/> or <see cref="HistoryFailed"/>.</summary>
+/// <param name="Behind">The previous <see cref="SummaryRead.Next"/>. Null for the first page.</param>
 public sealed record ReadSummary(DateTimeOffset After, DateTimeOffset Through, JobId? Behind);
 
-/// <param name="Next">Jobs whose names come after this one did not fit the message; null: there are none.</param>
+/// <param name="Next">Cursor for the jobs that did not fit in this message. Null on the last page.</param>
 public sealed record SummaryRead(ImmutableArray<JobSummary> Jobs, JobId? Next);
 
 /// <summary>Client to a history actor: delete everything that is recorded of a job; answered by <see cref="HistoryDeleted"/> when it is gone, or by <see cref="HistoryFailed"/>.</summary>
@@ -54,52 +51,52 @@ public sealed record DeleteHistory(JobId Job);
 public sealed record HistoryDeleted(JobId Job);
 
 /// <summary>Client to a history actor: one step of deleting output; answered by <see cref="OutputDeleted"/> or <see cref="HistoryFailed"/>.</summary>
-/// <param name="Execution">Null: all of the job's, newest first.</param>
+/// <param name="Execution">Null for all of the job's executions, newest first.</param>
 /// <param name="Cursor">As returned in <see cref="OutputDeleted.Next"/>; null for the first step.</param>
 public sealed record DeleteOutput(JobId Job, ExecutionId? Execution, string? Cursor);
 
-/// <param name="Executions">How many had output in this step.</param>
-/// <param name="Next">Null: it was the last step.</param>
+/// <param name="Executions">Number of executions whose output this step deleted.</param>
+/// <param name="Next">Cursor for the next step. Null after the last step.</param>
 public sealed record OutputDeleted(int Executions, string? Next);
 
-/// <summary>The store did not answer a query, or its answer fits no message.</summary>
-/// <param name="Reason">One sentence for people.</param>
+/// <summary>The store did not answer a query, or the result is too large for a message.</summary>
+/// <param name="Reason">A one-sentence error message for users.</param>
 public sealed record HistoryFailed(string Reason)
 {
-    /// <summary>The answer would be too large: asking again is of no use, asking for less is.</summary>
+    /// <summary>True if the result is too large. Only a narrower query can succeed.</summary>
     public bool TooMuch { get; init; }
 }
 
-/// <summary>Client to a history actor: how it is; answered by <see cref="HistoryHealth"/>.</summary>
+/// <summary>Client to a history actor. Answered by <see cref="HistoryHealth"/>.</summary>
 public sealed record AskHistoryHealth
 {
     public static readonly AskHistoryHealth Instance = new();
 }
 
-/// <param name="Failing">Why nothing can be written at present; null: all is well.</param>
-/// <param name="Since">When that began.</param>
-/// <param name="Failures">How often it has been tried since.</param>
-/// <param name="Waiting">Batches that wait to be written.</param>
+/// <param name="Failing">The error that currently prevents writes. Null if healthy.</param>
+/// <param name="Since">When writes began to fail.</param>
+/// <param name="Failures">Number of failed tries since then.</param>
+/// <param name="Waiting">Number of batches waiting to be written.</param>
 public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int Failures, int Waiting)
 {
-    /// <summary>Records that the store refused since this node started: they are there without their output, or not at all.</summary>
+    /// <summary>Number of records that the store rejected since this node started. Each was stored without output, or dropped.</summary>
     public long Refused { get; init; }
 
-    /// <summary>What became of the latest of them, in words; empty: there is none.</summary>
+    /// <summary>Describes the latest rejected record. Empty if there is none.</summary>
     public string LatestRefusal { get; init; } = "";
 
-    /// <summary>False: it is of a release that would not see packed ends.</summary>
+    /// <summary>False if the node's release cannot read compressed history.</summary>
     public bool ReadsPacks { get; init; }
 
-    /// <summary>False: it is of a release that does not know <see cref="ReadSummary"/>.</summary>
+    /// <summary>False if the node's release does not support <see cref="ReadSummary"/>.</summary>
     public bool Summarizes { get; init; }
 
-    /// <summary>What this node removed for the store's size limit within the last day; empty: nothing.</summary>
+    /// <summary>Describes the records that this node evicted in the last day for the store's size limit. Empty if none.</summary>
     public string Eviction { get; init; } = "";
 
-    /// <summary>A warning that the disk of this node's history is nearly full; empty: none.</summary>
+    /// <summary>A warning that this node's history disk is nearly full. Empty if it is not.</summary>
     public string LowSpace { get; init; } = "";
 
-    /// <summary>A warning that this node fails to trim the history or to free its space, with the cause; empty: none.</summary>
+    /// <summary>A warning that this node cannot trim the history or free its space, with the cause. Empty otherwise.</summary>
     public string CleanupFailure { get; init; } = "";
 }

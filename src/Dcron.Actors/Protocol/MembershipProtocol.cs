@@ -4,39 +4,33 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// A node to the membership actors of scheduler nodes: do you belong to a cluster, and am I a member? Answered by <see cref="MembershipSaid"/>,
-/// if the first is so.
-/// </summary>
+/// <summary>Node to the membership actors of scheduler nodes: asks whether the sender is a member. Only an actor that belongs to a cluster answers, with <see cref="MembershipSaid"/>.</summary>
 public sealed record AskMembership(Incarnation From);
 
-/// <param name="IsMember">Whoever asked is one, as far as this node knows.</param>
+/// <param name="IsMember">Whether the sender is a member, as far as the answering node knows.</param>
 public sealed record MembershipSaid(bool IsMember);
 
-/// <summary>
-/// Scheduler to the membership actor of its node, once it has recovered: does this node belong, by a look that begins now? Answered by
-/// <see cref="Belongs"/>, if so.
-/// </summary>
+/// <summary>Recovered scheduler to its node's membership actor: check with a fresh read that this node is in the membership table. Answered by <see cref="Belongs"/> only if it is.</summary>
 internal sealed record AskBelongs;
 
-/// <param name="List">Null: the cluster keeps none.</param>
+/// <param name="List">Null if the cluster has no membership table.</param>
 internal sealed record Belongs(MemberList? List);
 
-/// <summary>From the directory of the node: an executor that is a member asks for leave; this is its answer but for what the list says.</summary>
+/// <summary>Node directory to membership actor: a lease confirmation for a member executor, to be completed from the membership table.</summary>
 internal sealed record Confirming(Pulse Pulse);
 
-/// <summary>From the directory of the node: a person wants these out.</summary>
+/// <summary>Node directory to membership actor: an operator asked to down these nodes.</summary>
 internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Why);
 
-/// <summary>On the event stream of a scheduler node, whenever it changes: whether the list decides who belongs.</summary>
+/// <summary>Published on a scheduler node's event stream at each change: whether the membership table decides membership.</summary>
 internal sealed record MembershipMode(bool Holds);
 
-/// <summary>On the event stream of a scheduler node: another one's port refuses.</summary>
-/// <param name="IsCertain">Most nodes have found it, and not only this one.</param>
-/// <param name="StoppedBy">By its own clock it did nothing any more from then on, if it is dead.</param>
+/// <summary>Published on a scheduler node's event stream: another scheduler node's port refuses connections.</summary>
+/// <param name="IsCertain">True if a majority of nodes has observed it, and not only this one.</param>
+/// <param name="StoppedBy">If the node is dead, it did nothing after this time, by its own clock.</param>
 internal sealed record Refuses(Incarnation Node, bool IsCertain, DateTimeOffset? StoppedBy);
 
-/// <summary>From the shutdown of the node: it has left the cluster in order. Answered by <see cref="Deregistered"/> when the list says so, too.</summary>
+/// <summary>Sent at shutdown, after the node has left the cluster gracefully. Answered by <see cref="Deregistered"/> once it is out of the membership table.</summary>
 internal sealed record Deregister;
 
 internal sealed record Deregistered;

@@ -14,19 +14,16 @@ public sealed record MemberReloaded(Incarnation From, NodeProfile Profile);
 /// <summary>Scheduler to the directory of its own node: a term has begun.</summary>
 public sealed record TermKnown(long Term);
 
-/// <summary>Scheduler to the directory of its own node: has this process heard of a term? Answered by <see cref="TermKnown"/>; 0: it has not.</summary>
+/// <summary>Scheduler to its node directory: asks for the highest known term. Answered by <see cref="TermKnown"/>, with 0 if there is none.</summary>
 public sealed record AskTerm;
 
-/// <summary>Client to the directory of a node: leave the cluster in order, as if told to stop. Answered by <see cref="Departing"/> before it does.</summary>
+/// <summary>Client to a node directory: leave the cluster by a graceful shutdown. Answered by <see cref="Departing"/> beforehand.</summary>
 /// <param name="Rejoin">Start again at once, as the youngest member.</param>
-/// <param name="Why">For its log.</param>
+/// <param name="Why">The reason, for the node's log.</param>
 public sealed record LeaveCluster(bool Rejoin, string Why);
 
-/// <summary>The node leaves.</summary>
+/// <summary>Acknowledges a request to leave or to down nodes.</summary>
 public sealed record Departing;
 
-/// <summary>
-/// Client to the directory of its own node, which passes it on to one that can write the list of scheduler nodes, where there is one: these
-/// members count as dead. Answered by <see cref="Departing"/>. Also client to scheduler, unanswered: stop awaiting their attempts.
-/// </summary>
+/// <summary>Client to its node directory: down these members. If there is a membership table, the request is forwarded to a node that can write it. Answered by <see cref="Departing"/>. Also sent to the scheduler, without a reply, so that it stops awaiting their attempts.</summary>
 internal sealed record DownNodes(IReadOnlyCollection<string> Nodes, string Why);

@@ -4,14 +4,14 @@ using Akka.Event;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Partition to the notifier of its node: these have begun to run. Told once, and not after a takeover.</summary>
+/// <summary>Partition to its node's notifier: these executions have started. Sent once, and not repeated after a failover.</summary>
 public sealed record ExecutionsStarted(ImmutableArray<ExecutionId> Executions) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
-/// <summary>Partition to the notifier of its node: these have ended, for good. Repeated until answered by <see cref="EndsTold"/>, by the next scheduler too.</summary>
+/// <summary>Partition to its node's notifier: the final results of executions. Resent until answered by <see cref="EndsTold"/>, even after a failover.</summary>
 public sealed record ExecutionsEnded(ImmutableArray<OwedEnd> Executions) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
-/// <summary>Nobody needs to be told of these any more.</summary>
+/// <summary>Notifier to partition: these results need no further notification.</summary>
 public sealed record EndsTold(ImmutableArray<ExecutionId> Executions) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
-/// <param name="Outcome">Final.</param>
+/// <param name="Outcome">The final outcome.</param>
 public sealed record OwedEnd(ExecutionId Id, Outcome Outcome, DateTimeOffset At);

@@ -2,16 +2,16 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Client to the output desk of a node: what has this attempt written from that byte on? Answered by <see cref="OutputRead"/>.</summary>
-/// <param name="Wait">Answer when there is something, and after a few seconds without; else at once.</param>
+/// <summary>Client to a node's output actor: read an attempt's output from a byte offset. Answered by <see cref="OutputRead"/>.</summary>
+/// <param name="Wait">Long-poll: wait a few seconds for output instead of answering at once.</param>
 public sealed record AskOutput(AttemptId Attempt, long Offset, bool Wait);
 
-/// <param name="Here">False: the attempt does not run there. It has not started, or its end is the history's to tell.</param>
-/// <param name="Ended">This is the last of what it wrote.</param>
-/// <param name="Written">Bytes that it has written so far.</param>
-/// <param name="Part">Null: there is nothing from there on, or not yet.</param>
+/// <param name="Here">False if the attempt is not running on that node: it has not started, or its result must be read from the history.</param>
+/// <param name="Ended">True if no more output follows.</param>
+/// <param name="Written">Total bytes of output so far.</param>
+/// <param name="Part">Null if there is no output at the offset, or none yet.</param>
 public sealed record OutputRead(bool Here, bool Ended, long Written, OutputPart? Part)
 {
-    /// <summary>Nothing of the attempt is there.</summary>
+    /// <summary>The reply for an attempt that is not on the node.</summary>
     public static readonly OutputRead Nothing = new(Here: false, Ended: false, 0, null);
 }

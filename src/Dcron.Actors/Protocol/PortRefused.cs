@@ -6,7 +6,6 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Crash watch to those of all scheduler-role nodes: I found its port closed.</summary>
-/// <param name="StoppedBy">By the clock of the node that died: it did nothing any more from then on, and had stopped some time before. Null: a voter of an
-/// earlier version does not say.</param>
+/// <summary>Crash detector to those of all scheduler nodes: a vote that a node's port is closed.</summary>
+/// <param name="StoppedBy">The dead node did nothing after this time, by its own clock. Null from a voter of an older version.</param>
 public sealed record PortRefused(Incarnation Of, Incarnation By, DateTimeOffset? StoppedBy);

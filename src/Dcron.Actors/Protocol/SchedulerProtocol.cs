@@ -10,38 +10,37 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>One journal entry of a partition: everything that one persist took.</summary>
+/// <summary>One journal entry of a partition: all events that were persisted together.</summary>
 public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
 {
-    /// <summary>How executors stood when this was decided, as far as that changed since the entry before.</summary>
+    /// <summary>Changes in executor availability since the previous entry.</summary>
     public ImmutableArray<RosterChange> Roster { get; init; } = [];
 
     /// <summary>The return graces that have changed since the entry before.</summary>
     public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
 
-    /// <summary>Somebody outside of the cluster is to hear of the executions that end here.</summary>
+    /// <summary>Whether the executions that end in this entry need an external notification.</summary>
     public bool OwesEnds { get; init; }
 
-    /// <summary>Of the ends that were owed, those that nobody needs to hear of any more.</summary>
+    /// <summary>Executions whose pending notifications are settled.</summary>
     public ImmutableArray<ExecutionId> EndsTold { get; init; } = [];
 
-    /// <summary>It is written uncompressed however large it is. Not stored.</summary>
+    /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
     internal bool StaysPlain { get; init; }
 }
 
-/// <summary>Snapshot of a partition: its jobs, and what the history has not yet acknowledged.</summary>
+/// <summary>Snapshot of a partition: its jobs, and the records that the history has not yet acknowledged.</summary>
 public sealed record PartitionSnapshot(
     ImmutableArray<JobState> Jobs,
     ImmutableArray<AttemptRecord> UnrecordedAttempts,
     ImmutableArray<SkipRecord> UnrecordedSkips)
 {
-    /// <summary>Null: there has never been a calendar.</summary>
+    /// <summary>Null if there has never been a calendar.</summary>
     public CalendarEntry? Calendars { get; init; }
 
-    /// <summary>The rules that its jobs follow.</summary>
     public PauseRules PauseRules { get; init; } = PauseRules.None;
 
-    /// <summary>Which executors its jobs could have gone to, and when.</summary>
+    /// <summary>Which executors were available to the partition's jobs, and when.</summary>
     public Roster Roster { get; init; } = Roster.None;
 
     /// <summary>The return graces of the processes that are connected or have open attempts.</summary>
@@ -50,114 +49,114 @@ public sealed record PartitionSnapshot(
     /// <summary>Executions that ended shortly before.</summary>
     public ImmutableArray<EndedExecution> Ended { get; init; } = [];
 
-    /// <summary>Deleted jobs that can be brought back, the one that was deleted first in front.</summary>
+    /// <summary>Deleted jobs that can be restored, oldest deletion first.</summary>
     public ImmutableArray<DeletedJob> Deleted { get; init; } = [];
 
-    /// <summary>Of the scheduler that took it.</summary>
+    /// <summary>The term in which the snapshot was taken.</summary>
     public long Term { get; init; }
 
-    /// <summary>What somebody outside of the cluster has yet to hear of.</summary>
+    /// <summary>Results that still need an external notification.</summary>
     public ImmutableArray<OwedEnd> OwedEnds { get; init; } = [];
 
-    /// <summary>It is written uncompressed however large it is. Not stored.</summary>
+    /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
     internal bool StaysPlain { get; init; }
 }
 
 /// <summary>First journal entry of each term in a partition.</summary>
 public sealed record TermEntered(long Term);
 
-/// <summary>Journal entry of the scheduler: a new reign, on that node.</summary>
+/// <summary>Journal entry of the scheduler: a new term began on the given node.</summary>
 public sealed record TermBegan(long Term, string Node, DateTimeOffset At)
 {
-    /// <summary>The latest known store rollback; null: none.</summary>
+    /// <summary>The latest known store rollback, if any.</summary>
     public StoreRollback? Rollback { get; init; }
 }
 
-/// <summary>First journal entry of the scheduler: how many partitions this cluster has, for ever.</summary>
+/// <summary>First journal entry of the scheduler. It fixes the cluster's partition count permanently.</summary>
 public sealed record ClusterCreated(int Partitions, DateTimeOffset At);
 
 /// <summary>Snapshot of the scheduler.</summary>
-/// <param name="Term">Of the latest <see cref="TermBegan"/>.</param>
+/// <param name="Term">The term of the latest <see cref="TermBegan"/>.</param>
 /// <param name="Node">Where that term began.</param>
 /// <param name="At">When that term began.</param>
 public sealed record SchedulerSnapshot(int Partitions, long Term, string Node, DateTimeOffset At)
 {
-    /// <summary>Terms before these are forgotten.</summary>
+    /// <summary>Older terms are dropped.</summary>
     public const int MaxTerms = 20;
 
-    /// <summary>The last terms, this one included, in their order.</summary>
+    /// <summary>The most recent terms, including this one, oldest first.</summary>
     public ImmutableArray<TermBegan> Terms { get; init; } = [];
 
     public Drains Drains { get; init; } = Drains.None;
 
-    /// <summary>Which jobs run after others: all that do, and perhaps some that do no longer. Null: not known.</summary>
+    /// <summary>All dependent jobs, possibly including former ones. Null if unknown.</summary>
     public ImmutableArray<ParentsNoted>? Follows { get; init; }
 }
 
-/// <summary>Journal entry of the scheduler: the job is about to be saved as running after these.</summary>
+/// <summary>Journal entry of the scheduler: the job is about to be saved with these upstream jobs.</summary>
 public sealed record ParentsNoted(JobId Job, ImmutableArray<JobId> Parents);
 
 /// <summary>Client to scheduler; answered by <see cref="JobFound"/>.</summary>
 public sealed record FindJob(JobId Job)
 {
-    /// <summary>Tell the roster, too.</summary>
+    /// <summary>Include <see cref="JobFound.Roster"/>.</summary>
     public bool WithRoster { get; init; }
 
-    /// <summary>Tell also <see cref="JobFound.Left"/> and <see cref="JobFound.Closed"/>.</summary>
+    /// <summary>Include <see cref="JobFound.Left"/> and <see cref="JobFound.Closed"/>.</summary>
     public bool WithRuns { get; init; }
 
-    /// <summary>Tell also <see cref="JobFound.Deleted"/>.</summary>
+    /// <summary>Include <see cref="JobFound.Deleted"/>.</summary>
     public bool WithDeleted { get; init; }
 }
 
-/// <param name="Job">Null: there is no such job.</param>
+/// <param name="Job">Null if the job does not exist.</param>
 public sealed record JobFound(JobView? Job)
 {
-    /// <summary>Those that apply to the job.</summary>
+    /// <summary>The calendars that apply to the job.</summary>
     public ImmutableArray<CalendarDefinition> Calendars { get; init; } = [];
 
-    /// <summary>Which executors the job could have gone to, and when; empty where it was not asked for.</summary>
+    /// <summary>Which executors were available to the job, and when. Empty unless requested.</summary>
     public Roster Roster { get; init; } = Roster.None;
 
-    /// <summary>The one of this name that was deleted last; null: none can be brought back.</summary>
+    /// <summary>The most recently deleted job of this name. Null if none can be restored.</summary>
     public DeletedJob? Deleted { get; init; }
 
-    /// <summary>What runs of a job of this name that was deleted.</summary>
+    /// <summary>Running executions of a deleted job of this name.</summary>
     public ImmutableArray<ExecutionView> Left { get; init; } = [];
 
-    /// <summary>What has ended a moment ago, and may not be in the history yet; every attempt has its result.</summary>
+    /// <summary>Executions that just ended and may not be in the history yet. Every attempt has its result.</summary>
     public ImmutableArray<ExecutionView> Closed { get; init; } = [];
 }
 
 /// <summary>Client to scheduler: jobs in order of name; answered by <see cref="JobsListed"/>.</summary>
-/// <param name="After">Only those after this one; null: from the first.</param>
+/// <param name="After">List only the jobs after this one. Null for the first page.</param>
 public sealed record ListJobs(JobId? After, int Limit)
 {
-    /// <summary>Instead of those there are, tell <see cref="JobsListed.Deleted"/>.</summary>
+    /// <summary>List <see cref="JobsListed.Deleted"/> instead of the existing jobs.</summary>
     public bool Deleted { get; init; }
 }
 
-/// <param name="More">There are jobs after the last of these.</param>
+/// <param name="More">True if another page follows.</param>
 public sealed record JobsListed(ImmutableArray<JobView> Items, bool More)
 {
-    /// <summary>Those that can be brought back, each with its last definition alone.</summary>
+    /// <summary>Deleted jobs that can be restored, each with only its last definition.</summary>
     public ImmutableArray<DeletedJob> Deleted { get; init; } = [];
 }
 
 /// <summary>Client to scheduler: is this execution open? Answered by <see cref="OpenFound"/>.</summary>
 public sealed record AskOpen(ExecutionId Id);
 
-/// <param name="Execution">Null: it is not open.</param>
+/// <param name="Execution">Null if the execution is not open.</param>
 public sealed record OpenFound(ExecutionView? Execution)
 {
-    /// <summary>It has ended a moment ago, and may not be in the history yet; every attempt has its result. Null: that is not so, or no longer known.</summary>
+    /// <summary>The execution, with all results, if it just ended and may not be in the history yet. Otherwise null.</summary>
     public ExecutionView? Closed { get; init; }
 }
 
-/// <summary>Client to scheduler: what was this job defined as before? Answered by <see cref="EarlierFound"/>.</summary>
+/// <summary>Client to scheduler: list a job's earlier definitions. Answered by <see cref="EarlierFound"/>.</summary>
 public sealed record AskEarlier(JobId Job);
 
-/// <param name="Found">False: there is no such job.</param>
+/// <param name="Found">False if the job does not exist.</param>
 /// <param name="Earlier">Newest first.</param>
 public sealed record EarlierFound(bool Found, ImmutableArray<EarlierDefinition> Earlier);
 
@@ -165,10 +164,10 @@ public sealed record EarlierFound(bool Found, ImmutableArray<EarlierDefinition> 
 public sealed record ShowScheduler;
 
 /// <param name="Since">When its term began.</param>
-/// <param name="PartitionsDown">Those that wait for the journal: it does not take their writes, or they still recover.</param>
+/// <param name="PartitionsDown">Number of partitions that are recovering or cannot write to the journal.</param>
 public sealed record SchedulerShown(string Node, string Address, long Term, DateTimeOffset Since, int Partitions, int PartitionsDown = 0)
 {
-    /// <summary>Pauses of a label's jobs or of all.</summary>
+    /// <summary>Pauses that apply to a label's jobs or to all jobs.</summary>
     public ImmutableArray<PauseRule> Pauses { get; init; } = [];
 
     /// <inheritdoc cref="ClusterView.Stalls"/>
@@ -177,17 +176,17 @@ public sealed record SchedulerShown(string Node, string Address, long Term, Date
     /// <summary>The last terms, this one included, oldest first.</summary>
     public ImmutableArray<TermBegan> Terms { get; init; } = [];
 
-    /// <summary>What it and its partitions have in the journal, as they last said.</summary>
+    /// <summary>The journal usage that the scheduler and its partitions last reported.</summary>
     public ImmutableArray<JournalView> Journals { get; init; } = [];
 
-    /// <summary>The list of scheduler nodes; null: the cluster keeps none.</summary>
+    /// <summary>The membership table. Null if the cluster has none.</summary>
     public MemberList? Members { get; init; }
 }
 
 /// <summary>Client to scheduler: pause every job that has the label, or all jobs (null). Answered by <see cref="PauseAnswer"/>.</summary>
 public sealed record SetPause(JobLabel? Label, string Reason, string By, DateTimeOffset? Until)
 {
-    /// <summary>When a pause that is restored from a backup began; null: now.</summary>
+    /// <summary>Start time of a pause restored from a backup. Null means now.</summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>As in <see cref="PauseRule.ByAdministrator"/>.</summary>
@@ -197,18 +196,18 @@ public sealed record SetPause(JobLabel? Label, string Reason, string By, DateTim
 /// <summary>Client to scheduler: end the pause of that name. Answered by <see cref="PauseAnswer"/>.</summary>
 public sealed record LiftPause(string Id);
 
-/// <summary>The rules are durable and every job follows them.</summary>
-/// <param name="Rule">As it is now, or was until now; null: there is no such rule.</param>
-/// <param name="Unreached">Nodes that did not confirm within the deadline that they will not start what was armed.</param>
+/// <summary>Sent once the pause rules are durable and apply to every job.</summary>
+/// <param name="Rule">The current rule, or the one that was just lifted. Null if there is no such rule.</param>
+/// <param name="Unreached">Nodes that did not confirm the revocation of their armed attempts in time.</param>
 public sealed record PauseAnswer(JobChange Change, PauseRule? Rule, ImmutableArray<string> Unreached);
 
-/// <summary>Client to scheduler: who waits for a slot? Answered by <see cref="QueueShown"/>.</summary>
+/// <summary>Client to scheduler: list the executions waiting for a slot. Answered by <see cref="QueueShown"/>.</summary>
 public sealed record AskQueue(int Limit);
 
-/// <param name="Waiting">The first of them, in the order in which they would be served.</param>
+/// <param name="Waiting">The head of the queue, in the order of service.</param>
 public sealed record QueueShown(ImmutableArray<LimitView> Limits, ImmutableArray<QueuedView> Waiting);
 
-/// <summary>Partition to a history actor: what ended without an executor to report it, and what was skipped. Answered by <see cref="SchedulerRecorded"/>, else sent again.</summary>
+/// <summary>Partition to a history actor: skips, and attempts that ended without an executor's report. Resent until answered by <see cref="SchedulerRecorded"/>.</summary>
 public sealed record RecordFromScheduler(long Number, ImmutableArray<AttemptRecord> Attempts, ImmutableArray<SkipRecord> Skips);
 
 /// <summary>History actor to partition: that batch is durable.</summary>

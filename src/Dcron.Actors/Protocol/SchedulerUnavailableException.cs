@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>No scheduler (or no history) answered in time. Whether a command was carried out is not known.</summary>
+/// <summary>The scheduler or history did not respond in time. The command may or may not have been executed.</summary>
 public sealed class SchedulerUnavailableException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>False: a repeated request could act twice, so nothing may invite one.</summary>
+    /// <summary>False if a retry could apply the request twice. Responses must not suggest one then.</summary>
     public bool IsSafeToRetry { get; private init; } = true;
 
-    /// <summary>It is certain that the command was not sent.</summary>
+    /// <summary>True if the command was certainly not sent.</summary>
     public bool ChangedNothing { get; init; }
 
-    /// <summary>Runs a request that a repetition would not merely confirm, such as a run without a key.</summary>
+    /// <summary>Sends a request that is not idempotent, such as a manual run without an idempotency key.</summary>
     /// <param name="risk">Says what may have happened, and what to check.</param>
     public static async Task<T> SendOnceAsync<T>(Func<Task<T>> request, string risk)
     {

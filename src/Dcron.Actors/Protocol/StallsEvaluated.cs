@@ -4,5 +4,5 @@ using Dcron.Core.Health;
 
 namespace Dcron.Actors.Protocol;
 
-/// <summary>From the monitor to its scheduler, and on to the alerts, at every interval.</summary>
+/// <summary>Sent at every interval from the stall monitor to its scheduler, which forwards it to alerting.</summary>
 internal sealed record StallsEvaluated(StallReport Report) : INoSerializationVerificationNeeded, IDeadLetterSuppression;

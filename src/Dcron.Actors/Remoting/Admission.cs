@@ -8,31 +8,29 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// Follows the frames of one connection: learns from the first who the peer says it is, and puts the others before its <see cref="PeerAuthorization"/>.
-/// </summary>
-/// <param name="dialled">Null: the peer has called.</param>
+/// <summary>Inspects the frames of one connection. The handshake identifies the peer, and <see cref="PeerAuthorization"/> checks the later frames.</summary>
+/// <param name="dialled">The address that this node dialled. Null for an inbound connection.</param>
 internal sealed class Admission(ActorSystem system, TlsSession session, Address self, Address? dialled, RefusalLog refusals)
 {
     private volatile PeerAuthorization? gate;
     private volatile ImmutableSortedSet<Member>? fitted;
 
-    /// <summary>This node has called, and has heard nothing yet.</summary>
+    /// <summary>True for an outbound connection whose peer has not responded yet.</summary>
     public bool IsUnanswered => dialled is not null && gate is null;
 
-    // Remoting starts before the cluster, and must not be the one to start that.
+    // Remoting starts before the cluster extension and must not trigger its creation.
     private ImmutableSortedSet<Member> Members => system.TryGetExtension<Cluster>(out var cluster) ? cluster.State.Members : [];
 
-    /// <summary>Whether Akka may have the frame.</summary>
-    /// <exception cref="AuthenticationException">The peer is not who it says.</exception>
-    /// <exception cref="InvalidDataException">It does not keep to the protocol.</exception>
+    /// <summary>Whether the frame may be passed to Akka.</summary>
+    /// <exception cref="AuthenticationException">The peer's claimed identity is false.</exception>
+    /// <exception cref="InvalidDataException">The peer violates the protocol.</exception>
     public bool Admits(byte[] bytes)
     {
         var frame = FrameReader.Read(bytes);
         if (frame is Frame.Handshake said) Meet(said.From);
         if (RefuseAsMember() is { } lie) throw new AuthenticationException(lie);
 
-        // A node that is joining ends when it hears that.
+        // Only scheduler nodes may send this, because it makes a joining node shut down.
         if (frame is Frame.Quarantine) return session.Peer.Has(NodeRoles.Scheduler);
         if (frame is not Frame.Delivery delivery) return true;
         if (gate is null) throw new InvalidDataException("it sent a message before identifying itself");
@@ -41,7 +39,7 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
         return false;
     }
 
-    /// <summary>Why the peer is not what gossip makes of it; null: it is. Costs nothing while the members stay the same.</summary>
+    /// <summary>Why the peer's certificate contradicts its gossip entry, or null if they match. Cached while the members are unchanged.</summary>
     public string? RefuseAsMember()
     {
         var members = Members;

@@ -4,11 +4,11 @@ using Dcron.Actors.Trust;
 namespace Dcron.Actors.Remoting;
 
 /// <summary>How a node reaches its cluster.</summary>
-/// <param name="Seeds">The configured ones, each as host:port.</param>
-/// <param name="Trust">Its certificate, and whose it accepts. Null: the cluster has no certificates.</param>
-/// <param name="Discover">Gives at once the seeds that were last found, and has them looked for again.</param>
+/// <param name="Seeds">The configured seed nodes, each as host:port.</param>
+/// <param name="Trust">The node's certificate and trusted CAs. Null if the cluster has no certificates.</param>
+/// <param name="Discover">Returns the last discovered seeds at once, and triggers a new discovery.</param>
 public sealed record ClusterContact(ImmutableArray<string> Seeds, NodeTrust? Trust = null, Func<ImmutableArray<string>>? Discover = null)
 {
-    /// <summary>Call it whenever the other nodes are missed, and only then.</summary>
+    /// <summary>Triggers discovery, so call it whenever the other nodes are unreachable, and only then.</summary>
     public ImmutableArray<string> FindSeeds() => Discover is null ? Seeds : [.. Seeds.Union(Discover())];
 }

@@ -7,7 +7,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>What came of dialling an address.</summary>
+/// <summary>The result of connecting to a gateway address.</summary>
 internal abstract record Dial(string Address)
 {
     private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
@@ -15,7 +15,7 @@ internal abstract record Dial(string Address)
 
     public sealed record Answered(string Address, LinkConnection Line, GatewayView View) : Dial(Address);
 
-    /// <param name="HungUp">Something listens there that takes no link of this node.</param>
+    /// <param name="HungUp">True if the peer accepted the connection but did not accept this node's link.</param>
     public sealed record Failed(string Address, string Why, bool HungUp) : Dial(Address);
 
     /// <param name="address">As host:port.</param>

@@ -5,17 +5,14 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// The connection between a linked executor and one hub. A frame is the length of its body, its lane and its manifest, in four bytes each, and then
-/// the body; one without a manifest only shows life. Any thread may send.
-/// </summary>
+/// <summary>The connection between a linked executor and one gateway. A frame has a header of body length, lane and manifest, four bytes each, followed by the body. A frame without a manifest is a heartbeat. Any thread may send.</summary>
 internal sealed class LinkConnection : IDisposable
 {
     private const int HeadBytes = 12;
     private const int MaxBodyBytes = 4 << 20;
     private const int MaxWaitingBytes = 32 << 20;
 
-    /// <summary>Most frames are read by one call, and thousands of lines stay small.</summary>
+    /// <summary>Large enough to read most frames in one call, and small enough for thousands of connections.</summary>
     private const int ReadBytes = 512;
 
     private static readonly byte[] SignOfLife = new byte[HeadBytes];
@@ -35,7 +32,7 @@ internal sealed class LinkConnection : IDisposable
         _ = Task.Run(WriteAsync);
     }
 
-    /// <summary>What an executor says first. Where remoting expects a length, this is none that a frame may have.</summary>
+    /// <summary>The first bytes that an executor sends. They are an invalid frame length for remoting, which distinguishes the two protocols.</summary>
     public static ReadOnlySpan<byte> Opening => "link"u8;
 
     public PeerSocket Peer { get; }
@@ -43,7 +40,7 @@ internal sealed class LinkConnection : IDisposable
     /// <summary>Seconds between the executor's pulses.</summary>
     public int Pace { get; set; } = 1;
 
-    /// <summary>Seconds since anything came, less those in which nothing was to be expected.</summary>
+    /// <summary>Seconds since data last arrived, minus the expected gap between pulses.</summary>
     public int Quiet => quiet - (Pace - 1);
 
     public void Send(object message, Lane lane = Lane.Hub)
@@ -58,9 +55,9 @@ internal sealed class LinkConnection : IDisposable
         Queue(frame);
     }
 
-    /// <summary>The next message. Those of a later release are left out.</summary>
-    /// <param name="role">The peer's: what that may not send is not read.</param>
-    /// <exception cref="InvalidDataException">It does not keep to the protocol.</exception>
+    /// <summary>Reads the next message, skipping unknown types from newer releases.</summary>
+    /// <param name="role">The peer's role. Messages that it may not send are rejected before deserialization.</param>
+    /// <exception cref="InvalidDataException">The peer violates the protocol.</exception>
     public async ValueTask<(object Message, Lane Lane)> ReadAsync(string? role = null, CancellationToken cancel = default)
     {
         while (true)
@@ -84,8 +81,8 @@ internal sealed class LinkConnection : IDisposable
         }
     }
 
-    /// <summary>A second has passed.</summary>
-    /// <param name="brokenAfter">So many quiet ones close it.</param>
+    /// <summary>Call once per second, to send heartbeats and detect a dead connection.</summary>
+    /// <param name="brokenAfter">Seconds of silence after which the connection is closed.</param>
     public void Tick(int brokenAfter)
     {
         Interlocked.Increment(ref quiet);
@@ -93,7 +90,7 @@ internal sealed class LinkConnection : IDisposable
         else if (Interlocked.Increment(ref idle) > Pace) Queue(SignOfLife);
     }
 
-    /// <summary>Sends what waits, if the peer takes it soon.</summary>
+    /// <summary>Flushes queued frames, with a short timeout, and closes the connection.</summary>
     public async Task CloseAsync(TimeProvider clock)
     {
         waiting.Writer.TryComplete();
@@ -107,7 +104,7 @@ internal sealed class LinkConnection : IDisposable
         if (closed.TrySetResult()) Peer.Dispose();
     }
 
-    // Nothing is left out in the middle: on a new line each side says again what matters.
+    // On overflow, close the connection rather than drop a frame. Both sides resend their state after reconnecting.
     private void Queue(byte[] frame)
     {
         idle = 0;
@@ -140,13 +137,13 @@ internal sealed class LinkConnection : IDisposable
         }
         catch (Exception)
         {
-            // The reader finds the end too, after the peer's last words.
+            // The reader detects the closed connection too, after the peer's remaining frames.
             waiting.Writer.TryComplete();
         }
     }
 }
 
-/// <summary>With whom on the scheduler's side a frame is spoken. A number above zero is that of a client's question. A wire contract.</summary>
+/// <summary>The scheduler-side actor that a frame is exchanged with. A positive value identifies a client request. The values are part of the wire protocol.</summary>
 internal enum Lane
 {
     History = -2,

@@ -2,11 +2,11 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Remoting answers only to the address that a node calls its own, which may be a name where only its IP address is known.</summary>
+/// <summary>Finds a node's advertised address. Remoting accepts only that address, which may be a host name although only the IP address is known.</summary>
 public static class OwnAddress
 {
-    /// <summary>What the scheduler node at that host:port calls itself; the same, where it does not say.</summary>
-    /// <returns>Null while nothing answers there.</returns>
+    /// <summary>The advertised address of the scheduler node at host:port, or the given address if the node reports none.</summary>
+    /// <returns>Null if nothing responds at the address.</returns>
     public static async Task<string?> OfAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
     {
         var dial = await Dial.ToAsync(address, trust, clock, stop);

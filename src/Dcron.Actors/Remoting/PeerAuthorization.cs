@@ -7,22 +7,22 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>A member as gossip has it.</summary>
+/// <summary>A member's identity and roles according to gossip.</summary>
 /// <param name="Roles">As <see cref="NodeRoles"/> encodes them.</param>
 internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<string> Roles);
 
-/// <summary>Decides what the peer of one connection may be and say, by its certificate. Each answer is why not, or null where it may.</summary>
-/// <param name="process">Who it said that it is when the connection began.</param>
+/// <summary>Authorizes a connection's peer and its messages by its certificate. Each check returns the reason for rejection, or null if allowed.</summary>
+/// <param name="process">The identity that the peer claimed in the handshake.</param>
 internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process)
 {
     private readonly string actors = $"{process.Address}/";
 
     public NodeProcessId Process => process;
 
-    // Such a node has the keys of the cluster and the store: there is nothing to keep from it.
+    // A scheduler node holds the keys to the cluster and the store, so it is fully trusted.
     private bool IsScheduler => peer.Has(NodeRoles.Scheduler);
 
-    /// <summary>Whatever member has its address or its incarnation must be what its certificate says.</summary>
+    /// <summary>Any member with the peer's address or incarnation must match the peer's certificate.</summary>
     public string? RefuseAmong(IEnumerable<KnownMember> members)
     {
         foreach (var (known, roles) in members)
@@ -40,7 +40,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         Content.Join join when RefuseRoles(join.Roles) is { } why => why,
         _ when IsScheduler => null,
 
-        // The answer would reach a third node as the word of this one.
+        // The reply would reach a third node with this node's authority.
         _ when delivery.Sender is { } sender && !IsOwn(sender) => "its sender is an actor on another node",
         Content.Message message => Refuse(message, members),
         Content.Join join => RefuseUnlessOwn(join.Process == process),
@@ -79,8 +79,8 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
     private static string? NameOf(Incarnation other, IEnumerable<KnownMember> members) =>
         members.Where(known => known.Process.Incarnation == other).Select(known => NodeRoles.NameOf(known.Roles) ?? "").FirstOrDefault();
 
-    /// <summary>Whether a message speaks of that node and its process alone.</summary>
-    /// <param name="nameOf">The node of a process; null: it is not in the cluster.</param>
+    /// <summary>Whether a message refers only to the sender's own node and process.</summary>
+    /// <param name="nameOf">Returns the node name of a process, or null if it is not in the cluster.</param>
     public static bool IsOfItself(object message, string node, Incarnation own, Func<Incarnation, string?> nameOf) => message switch
     {
         ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),

@@ -4,7 +4,7 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>A connected socket, which it owns: with TLS where the node has a certificate, else in plain text.</summary>
+/// <summary>Owns a connected socket. Uses TLS if the node has a certificate, and plain text otherwise.</summary>
 internal sealed class PeerSocket : IDisposable
 {
     private readonly Socket socket;
@@ -21,12 +21,12 @@ internal sealed class PeerSocket : IDisposable
 
     public IPAddress Host { get; }
 
-    /// <summary>Null: the cluster is open.</summary>
+    /// <summary>Null if the cluster has no certificates.</summary>
     public TlsSession? Tls { get; }
 
     public Stream Stream { get; }
 
-    /// <summary>The peer reads all that was sent, and then the end.</summary>
+    /// <summary>Half-closes the socket: the peer reads all sent data and then end-of-stream.</summary>
     public void EndSending() => socket.Shutdown(SocketShutdown.Send);
 
     public void Dispose() => Stream.Dispose();

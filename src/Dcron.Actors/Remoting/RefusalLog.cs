@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Warns of what remoting refuses. Peers try again and again, and choose some of the words: so each line comes once a minute, and is short.</summary>
+/// <summary>Logs remoting rejections. Peers retry often and control part of the text, so each line is truncated and logged at most once a minute.</summary>
 internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 {
     private const int MaxLines = 100;

@@ -8,8 +8,8 @@ using Dcron.Actors.AkkaInternals.Frames;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Carries frames to and from one peer, each behind its length. Whatever goes wrong ends this connection, and nothing else.</summary>
-/// <param name="admission">Null: the cluster is open.</param>
+/// <summary>Exchanges length-prefixed frames with one peer. An error closes only this connection.</summary>
+/// <param name="admission">Null if the cluster has no certificates.</param>
 internal sealed class RemotingConnection(SocketTransport transport, PeerSocket peer, Admission? admission, Address remote)
     : FrameHandle(transport.Address, remote)
 {
@@ -18,12 +18,12 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     /// <summary>Small frames share a TLS record of this size.</summary>
     private const int RecordBytes = 16 << 10;
 
-    /// <summary>Akka holds a message to the frame size before it wraps it once more.</summary>
+    /// <summary>Akka checks a message against the maximum frame size before it adds one more envelope.</summary>
     private const int WrappingBytes = 16;
 
     private static readonly TimeSpan FlushWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>Akka neither takes nor closes a connection that was made after it had given up.</summary>
+    /// <summary>Akka neither accepts nor closes a connection that completes after its own timeout.</summary>
     private static readonly TimeSpan TakenWithin = TimeSpan.FromMinutes(1);
 
     private readonly Channel<ReadOnlyMemory<byte>> waiting = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
@@ -34,8 +34,8 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
 
     private string Who => peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
 
-    /// <summary>Ends with the connection, and never fails.</summary>
-    /// <param name="opening">The length of the first frame, where that has been read.</param>
+    /// <summary>Completes when the connection closes, and never throws.</summary>
+    /// <param name="opening">The first frame's length prefix, if it has already been read.</param>
     public async Task RunAsync(byte[]? opening)
     {
         await Task.WhenAll(UntilEndAsync(ReceiveAsync(opening)), UntilEndAsync(SendAsync()));
@@ -52,7 +52,7 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
         _ = end.CancelAsync();
     }
 
-    /// <summary>Sends what waits, if the peer takes it soon.</summary>
+    /// <summary>Flushes queued frames, with a short timeout, and closes the connection.</summary>
     public Task CloseAsync()
     {
         isClosing = true;
@@ -91,7 +91,7 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     private async Task ReceiveAsync(byte[]? opening)
     {
         var akka = await ReadHandlerSource.Task.WaitAsync(TakenWithin, transport.Clock, end.Token);
-        // Akka names its listener from within an actor, whose thread must not go on here.
+        // Akka sets the listener from within an actor. Yield, so that this loop does not run on that actor's thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var header = opening ?? new byte[sizeof(uint)];
         for (var isRead = opening is not null; ; isRead = false)
@@ -115,7 +115,7 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
         {
             while (waiting.Reader.TryRead(out var frame))
             {
-                // One that has lied in gossip may keep silent, and just listen.
+                // Check when sending too: a peer with a false gossip identity could send nothing and only listen.
                 if (admission?.RefuseAsMember() is { } lie) throw new AuthenticationException(lie);
                 BinaryPrimitives.WriteInt32LittleEndian(header, frame.Length);
                 await records.WriteAsync(header, end.Token);
@@ -126,7 +126,7 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
             await records.FlushAsync(end.Token);
         }
 
-        // Closing with something unread would reset the connection, and the peer might lose the last frames.
+        // Half-close: closing with unread data would reset the connection, and the peer might lose the last frames.
         peer.EndSending();
     }
 }

@@ -5,12 +5,12 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>An actor system with this setup and <see cref="Config"/> speaks by <see cref="SocketTransport"/>.</summary>
-/// <param name="trust">It speaks only with nodes that have a certificate of its cluster; null: with all, in plain text.</param>
-/// <param name="hub">Gets the sockets of executors that dial in, once it is there; null: the node takes no links.</param>
+/// <summary>Makes an actor system use <see cref="SocketTransport"/>, together with <see cref="Config"/>.</summary>
+/// <param name="trust">Restricts peers to nodes with a certificate of this cluster. If null, any peer may connect in plain text.</param>
+/// <param name="hub">The gateway that receives the sockets of linked executors, once it has started. Null if the node accepts no links.</param>
 internal sealed class RemotingSetup(NodeTrust? trust, TimeProvider clock, Task<IActorRef>? hub = null) : Setup
 {
-    /// <summary>Belongs above all other configuration, so that none can open a second way in.</summary>
+    /// <summary>Must override all other configuration, so that no second transport can be enabled.</summary>
     public static Config Config => $$"""
         akka.remote {
           enabled-transports = ["akka.remote.dot-netty.tcp"]
