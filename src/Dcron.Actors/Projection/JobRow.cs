@@ -14,15 +14,14 @@ namespace Dcron.Actors.Projection;
 internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, long Last, Outcome? Outcome, byte State, bool Runs)
 {
     /// <param name="before">The job's previous row, whose text is reused if the version is unchanged.</param>
-    public static JobRow Of(JobView job, JobRow? before = null) => new(
-        job.Definition.Name,
-        job,
-        before?.Job is { } known && JobVersion.Of(known) == JobVersion.Of(job) ? before.Text : TextOf(job.Definition),
-        job.Next.IsEmpty ? 0 : job.Next[0].UtcTicks,
-        job.Last.IsEmpty ? 0 : job.Last[0].At.UtcTicks,
-        job.Last.IsEmpty ? null : job.Last[0].Outcome,
-        (byte)JobView.States.IndexOf(job.State),
-        job.Runs);
+    public static JobRow Of(JobView job, JobRow? before = null)
+    {
+        var text = before?.Job is { } known && JobVersion.Of(known) == JobVersion.Of(job) ? before.Text : TextOf(job.Definition);
+        var nextTicks = job.Next.IsEmpty ? 0 : job.Next[0].UtcTicks;
+        var lastTicks = job.Last.IsEmpty ? 0 : job.Last[0].At.UtcTicks;
+        Outcome? lastOutcome = job.Last.IsEmpty ? null : job.Last[0].Outcome;
+        return new(job.Definition.Name, job, text, nextTicks, lastTicks, lastOutcome, (byte)JobView.States.IndexOf(job.State), job.Runs);
+    }
 
     /// <summary>Smaller keys sort first.</summary>
     public long KeyIn(JobSort sort, bool descending) => sort switch
@@ -53,5 +52,9 @@ internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, l
         _ => [],
     };
 
-    private static long Time(long ticks, bool descending) => ticks == 0 ? long.MaxValue : descending ? -ticks : ticks;
+    private static long Time(long ticks, bool descending)
+    {
+        if (ticks == 0) return long.MaxValue;
+        return descending ? -ticks : ticks;
+    }
 }
