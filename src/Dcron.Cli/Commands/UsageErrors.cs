@@ -5,7 +5,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>Turns a command line that cannot be run into a one-line error, with a suggestion where there is one.</summary>
+/// <summary>Turns an invalid command line into a one-line error, with a suggestion if possible.</summary>
 internal static class UsageErrors
 {
     /// <exception cref="Failure">The command line has a parse error or an unknown option.</exception>
@@ -104,7 +104,7 @@ internal static class UsageErrors
         return $"Unknown option '{WithoutValue(typed)}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
     }
 
-    // The parser takes an unknown option for an argument, so 'job delete a --dry-run' would delete a. A job may be named '-backup', though.
+    // The parser treats an unknown option as an argument, so 'job delete a --dry-run' would delete a. However, '-backup' is a valid job name.
     private static string? FindUnknownOption(ParseResult parsed)
     {
         if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors) return null;

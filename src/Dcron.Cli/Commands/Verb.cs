@@ -3,7 +3,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>A command that does something, with an example of its use for <c>--help</c>.</summary>
+/// <summary>An executable command, with a usage example for <c>--help</c>.</summary>
 internal sealed class Verb : Command
 {
     public Verb(string name, string description, string example, GlobalOptions options, Func<ParseResult, Session, CancellationToken, Task> act)
@@ -13,7 +13,7 @@ internal sealed class Verb : Command
         SetAction(async (parsed, cancel) =>
         {
             var session = options.Open(parsed);
-            // Closing connections runs code that is not precompiled, and the end of the process closes them anyway.
+            // Skip disposal in the real process: it runs code that is not precompiled, and exiting closes the connections anyway.
             using var owned = options.Terminal.IsOfProcess ? null : session;
             try
             {
@@ -32,7 +32,7 @@ internal sealed class Verb : Command
     public string Example { get; }
 }
 
-/// <summary>A noun: nothing by itself, a group of verbs.</summary>
+/// <summary>Builds command groups, such as <c>dcron job</c>.</summary>
 internal static class Noun
 {
     public static Command Of(string name, string description, params ReadOnlySpan<Command> verbs)
@@ -42,7 +42,7 @@ internal static class Noun
         return noun;
     }
 
-    /// <summary>A released spelling of a command that now has a better one. It keeps working, and only <c>dcron help all</c> lists it.</summary>
+    /// <summary>Marks a command as a legacy spelling. It keeps working, but only <c>dcron help all</c> lists it.</summary>
     public static Command AsDuplicate(this Command command)
     {
         command.Hidden = true;

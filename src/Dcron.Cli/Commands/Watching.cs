@@ -3,9 +3,7 @@ using Dcron.Cli.Api;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// <c>--watch</c>: shows the same again and again. A terminal is drawn over; elsewhere what has changed is printed anew, so that a program can follow.
-/// </summary>
+/// <summary>Implements <c>--watch</c>. A terminal is redrawn in place. Redirected output is printed again only when it changes.</summary>
 internal sealed class Watching
 {
     private const string Home = "\u001b[H";
@@ -16,7 +14,7 @@ internal sealed class Watching
 
     public Option<bool> Option { get; } = new("--watch", "-w") { Description = $"Refresh every {Interval.TotalSeconds:0} s until interrupted." };
 
-    /// <param name="look">Asks the server and prints; true: nothing more will change.</param>
+    /// <param name="look">Queries the server and prints the result. Returns true if the state is final.</param>
     public async Task RunAsync(ParseResult parsed, Session session, Func<Session, Task<bool>> look, CancellationToken cancel)
     {
         if (!parsed.GetValue(Option))
@@ -48,7 +46,7 @@ internal sealed class Watching
         }
     }
 
-    // What does not fit would scroll, and the next picture would be drawn below this one.
+    // Truncate to the terminal's height. Otherwise it scrolls, and the next frame is drawn below this one.
     private static string Fitting(string text, int height)
     {
         var lines = text.TrimEnd('\n').Split('\n');

@@ -3,10 +3,10 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Cli.Completion;
 
-/// <summary>Prints what makes a shell complete <c>dcron</c>. The shell then asks <c>dcron</c> itself, by the <c>[suggest]</c> directive of System.CommandLine.</summary>
+/// <summary>Prints a shell completion script. The script calls <c>dcron</c> with the <c>[suggest]</c> directive of System.CommandLine.</summary>
 internal static class CompletionVerb
 {
-    // The library offers what has the word anywhere in it; a shell wants what begins with it.
+    // The library matches substrings, so the scripts filter its suggestions by prefix.
     private const string Bash =
         """
         _dcron() {

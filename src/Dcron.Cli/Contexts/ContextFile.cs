@@ -5,7 +5,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Contexts;
 
-/// <summary>The clusters that a person works with, by names of their own: a file in their configuration folder that nobody else can read.</summary>
+/// <summary>The user's named clusters, stored in an owner-only file in their configuration directory.</summary>
 internal sealed class ContextFile
 {
     private const string Current = "current";
@@ -16,7 +16,7 @@ internal sealed class ContextFile
 
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
-    // Kept whole: a later dcron may have written more into it.
+    // The full document is kept, to preserve fields written by a newer dcron.
     private readonly JsonObject root;
 
     private ContextFile(string path, JsonObject root)
@@ -30,13 +30,13 @@ internal sealed class ContextFile
     public IReadOnlyList<(string Name, string Endpoint)> All =>
         [.. Named.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => (each.Key, each.Value?[Endpoint]?.ToString() ?? ""))];
 
-    /// <summary>The name of the one that is used; null: none.</summary>
+    /// <summary>Null if no context is selected.</summary>
     public string? InUse => root[Current]?.ToString();
 
     private JsonObject Named => (JsonObject)root[Contexts]!;
 
-    /// <summary>The file of whoever runs this; null: the surroundings name no folder for it.</summary>
-    /// <exception cref="Failure">It cannot be read.</exception>
+    /// <summary>The current user's context file. Null if the environment defines no configuration directory.</summary>
+    /// <exception cref="Failure">The file cannot be read or is corrupt.</exception>
     public static ContextFile? Find(Terminal terminal)
     {
         if (Folder(terminal) is not { } folder) return null;
@@ -52,22 +52,22 @@ internal sealed class ContextFile
         }
     }
 
-    /// <summary>The address of that name; null: there is no such context.</summary>
+    /// <summary>The context's first URL. Null if the context does not exist.</summary>
     public string? EndpointOf(string name) => Named[name]?[Endpoint]?.ToString();
 
-    /// <summary>All addresses of that name, in the order in which they are tried; empty: there is no such context.</summary>
+    /// <summary>The context's URLs in the order in which they are tried. Empty if the context does not exist.</summary>
     public IReadOnlyList<string> EndpointsOf(string name)
     {
         if (EndpointOf(name) is not { } first) return [];
         List<string> all = Named[name]![Endpoints] is JsonArray list ? [.. list.Select(url => url?.ToString() ?? "")] : [];
-        // An older dcron changes the first address alone, possibly to another cluster's. The list is then out of date.
+        // An older dcron updates only the first URL, possibly to another cluster's. The list is then stale.
         return all.FirstOrDefault() == first ? all : [first];
     }
 
-    /// <summary>What that cluster, or a proxy before it, asks for; null: nothing.</summary>
+    /// <summary>The token for the cluster or its proxy. Null if the context has none.</summary>
     public string? TokenOf(string name) => Named[name]?[Token]?.ToString();
 
-    /// <param name="token">Null: the one that it has, if any.</param>
+    /// <param name="token">If null, the existing token is kept.</param>
     public void Set(string name, IReadOnlyList<string> endpoints, string? token)
     {
         if (Named[name] is not JsonObject context) Named[name] = context = [];
@@ -85,8 +85,8 @@ internal sealed class ContextFile
         if (InUse == name) root.Remove(Current);
     }
 
-    /// <summary>Replaces the file at once, so that no reader finds half of it.</summary>
-    /// <exception cref="Failure">It cannot be written.</exception>
+    /// <summary>Replaces the file atomically.</summary>
+    /// <exception cref="Failure">The file cannot be written.</exception>
     public void Save()
     {
         try

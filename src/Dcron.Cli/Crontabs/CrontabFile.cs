@@ -8,16 +8,16 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Crontabs;
 
-/// <summary>A line that becomes a job.</summary>
-/// <param name="Parsed">Its definition has the tags of <c>--tag</c>.</param>
-/// <param name="NewJob">What is stored if the job does not exist yet.</param>
+/// <summary>A crontab line that becomes a job.</summary>
+/// <param name="Parsed">The parsed line, with the tags of <c>--tag</c> applied.</param>
+/// <param name="NewJob">The definition to store if the job does not exist yet.</param>
 internal sealed record ImportLine(CrontabFile File, CrontabJob Parsed, JobDefinition NewJob, JobPut Put);
 
-/// <summary>A crontab that has been read: the jobs it makes, and what a person should know about its lines.</summary>
-/// <param name="source">Null: none is recorded in its jobs.</param>
+/// <summary>A parsed crontab: its jobs, warnings and errors.</summary>
+/// <param name="source">The source to record in its jobs, or null for none.</param>
 internal sealed class CrontabFile(string name, string? source)
 {
-    // A log that was given by mistake has millions of them.
+    // A log file passed by mistake would produce millions of errors.
     private const int MaxErrors = 20;
     private const int LongestText = 200;
 
@@ -40,9 +40,9 @@ internal sealed class CrontabFile(string name, string? source)
 
     private IEnumerable<CrontabNote> Errors => Notes.Where(note => note.Severity == CrontabSeverity.Error);
 
-    /// <param name="taken">The lines of the files so far, by job name. Those of this file are added.</param>
-    /// <param name="place">Names a line for messages.</param>
-    /// <exception cref="Failure">An option is wrong.</exception>
+    /// <param name="taken">The lines of the files read so far, by job name. This file's lines are added to it.</param>
+    /// <param name="place">Formats a line's location for messages.</param>
+    /// <exception cref="Failure">An option is invalid.</exception>
     public void Read(
         string text, CrontabOptions options, ImmutableSortedDictionary<string, string> tags, Dictionary<JobId, ImportLine> taken, Func<int, string> place)
     {
@@ -54,7 +54,7 @@ internal sealed class CrontabFile(string name, string? source)
             var parsed = job with { Definition = job.Definition with { Target = job.Definition.Target with { Tags = tags } } };
             var created = CrontabMerge.Apply(parsed, existing: null, source);
             var line = new ImportLine(this, parsed, created, new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line)));
-            // The server will read each document strictly; what it would refuse is a bad line, and is better known before anything is sent.
+            // Validate as strictly as the server, so that bad lines are reported before anything is sent.
             if (!JobDocument.TryRead(JsonElement.Parse(line.Put.Json), null, out _, out var problems))
                 notes.AddRange(problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), "")));
             else if (taken.TryAdd(created.Name, line))
@@ -72,7 +72,7 @@ internal sealed class CrontabFile(string name, string? source)
         if (Format == CrontabFormat.Unclear) yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
     }
 
-    // A numbered name, as for a repeated line in one file, would depend on which files are imported together.
+    // Adding a number, as for a repeated line in one file, would make the name depend on which files are imported together.
     private static string NameTaken(JobPut first) =>
         $"the job name {first.Name} is already used by {first.Place}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
 
@@ -84,7 +84,7 @@ internal sealed class CrontabFile(string name, string? source)
         }
         catch (ArgumentException e)
         {
-            // The message of an ArgumentException ends with the name of a parameter, which means nothing to the caller.
+            // Remove the parameter name that ArgumentException appends, which means nothing to the user.
             throw Failure.WrongCall(e.Message.Split(" (Parameter")[0].TrimEnd('.') + ".");
         }
     }

@@ -82,12 +82,12 @@ internal sealed class CrontabImportVerb
         return crontabs;
     }
 
-    /// <returns>Whether there is a job that was not there before.</returns>
+    /// <returns>True if any job was created.</returns>
     private async Task<bool> ImportAsync(ParseResult parsed, Session session, CrontabSet crontabs, CrontabImporter importer, CancellationToken cancel)
     {
         var (terminal, prunes) = (session.Terminal, parsed.GetValue(prune));
         var orphans = await importer.FindOrphansAsync(cancel);
-        // A script needs --yes every time, so that it does not fail only on the day when a line is removed.
+        // Scripts always need --yes, so that they do not first fail on the day a line is removed.
         if (prunes && (orphans.Count > 0 || !terminal.CanAsk))
             consent.Get(parsed, terminal, $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.List(orphans) : "none")})?", named: false);
 
@@ -124,7 +124,7 @@ internal sealed class CrontabImportVerb
         return created;
     }
 
-    // Who runs a command decides what it may read and destroy.
+    // The run-as user matters, because it determines what a command can read and destroy.
     private void NoteAccount(ParseResult parsed, Terminal terminal, CrontabSet crontabs)
     {
         foreach (var group in crontabs.Files.Where(file => file.Lines.Count > 0).GroupBy(file => file.Format == CrontabFormat.System))

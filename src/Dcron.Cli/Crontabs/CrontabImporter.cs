@@ -10,16 +10,13 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Crontabs;
 
-/// <summary>
-/// The requests of one import. Each job is read, merged and written on the condition that it has not changed meanwhile. The bulk API does not
-/// fit: it replaces whole definitions, and its prune takes over the label <c>owner</c>.
-/// </summary>
-/// <param name="adopt">Existing jobs get the source of their file, whichever they had.</param>
+/// <summary>Sends the requests of one import. Each job is read, merged and written with optimistic concurrency. The bulk API is unsuitable: it replaces whole definitions, and its pruning takes over the label <c>owner</c>.</summary>
+/// <param name="adopt">Overwrite the source of existing jobs with that of their file.</param>
 internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, bool adopt)
 {
     private const int MaxAttempts = 3;
 
-    // From this many lines on, one list of all jobs costs less than asking for each new job.
+    // From this many lines, listing all jobs once is cheaper than looking up each new job.
     private const int ManyLines = 1000;
 
     private readonly ConcurrentDictionary<JobId, string?> notOwned = new();
@@ -29,7 +26,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     /// <summary>Imported jobs that this import cannot prune, with their own source if they have one.</summary>
     public IReadOnlyDictionary<JobId, string?> NotOwned => notOwned;
 
-    /// <summary>Lets each line that release 0.2.0 imported under another name update that job.</summary>
+    /// <summary>Keeps the job names that release 0.2.0 generated, so that those jobs are updated rather than duplicated.</summary>
     public async Task KeepFormerNamesAsync(CancellationToken cancel)
     {
         var existing = new HashSet<JobId>();
@@ -44,7 +41,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     public async Task<List<JobId>> FindOrphansAsync(CancellationToken cancel)
     {
         var orphans = new SortedSet<JobId>();
-        // A broken line or an unreadable file may be that of any job.
+        // An invalid line or an unreadable file could belong to any job.
         if (crontabs.HasErrors) return [];
         foreach (var location in crontabs.Sources.Select(source => source.Location).Distinct())
         {
@@ -67,7 +64,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         return await JobPuts.SendAsync([.. crontabs.Lines.Select(line => line.Put)], (put, stop) => PutAsync(crontabs.ByName[put.Name], stop), cancel, onEach);
     }
 
-    /// <returns>Null: the job is gone already, or no longer belongs to these crontabs.</returns>
+    /// <returns>Null if the job is already deleted or no longer belongs to these crontabs.</returns>
     public async Task<JobDeletedResponse?> PruneAsync(JobId name, CancellationToken cancel)
     {
         for (var attempt = 1; ; attempt++)
@@ -79,7 +76,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
             }
             catch (Failure failure) when ((IsConflict(failure) || IsNotFound(failure)) && attempt < MaxAttempts)
             {
-                // Decide again, on the job as it is now.
+                // The job changed concurrently. Read it and check again.
             }
         }
     }
@@ -99,7 +96,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
             }
             catch (Failure failure) when (IsConflict(failure) && attempt < MaxAttempts)
             {
-                // Merge again, with the job as it is now.
+                // The job changed concurrently. Read it and merge again.
             }
         }
     }
@@ -111,7 +108,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         var owner = ImportRecord.SourceOf(existing);
         var isOwn = adopt || crontabs.Covers(owner);
         var merged = CrontabMerge.Apply(line, existing, isOwn ? source : null);
-        // The same line on two machines is one job, which a second --tag would take away from the first machine.
+        // The same line on two machines is one job. A different --tag would move it off the first machine.
         if (!isOwn && (owner is not null || !existing.Target.Tags.IsEmpty) && !merged.Target.Equals(existing.Target))
         {
             throw Failure.Refused(
@@ -125,7 +122,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
 
     private bool IsOrphan(JobDefinition job) => job.Crontab is null && crontabs.Covers(ImportRecord.SourceOf(job)) && !crontabs.ByName.ContainsKey(job.Name);
 
-    /// <summary>Null: this program cannot read the document, for example because the server is newer.</summary>
+    /// <summary>Null if this client cannot parse the document, for example because the server is newer.</summary>
     private static JobDefinition? Read(Response<JobResponse> job, out IReadOnlyList<Problem> problems)
     {
         if (!JobDocument.TryRead(JobShow.DocumentOf(job.Json), null, out var definition, out problems)) return null;
@@ -146,7 +143,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         }
     }
 
-    // A token that is limited to labels can create no job without them.
+    // A label-scoped token can only create jobs that have its labels.
     private async Task<IReadOnlyDictionary<string, string>> CallerLabelsAsync(CancellationToken cancel)
     {
         try
@@ -155,7 +152,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         }
         catch (Failure failure) when (IsNotFound(failure))
         {
-            // The server is older than tokens.
+            // The server predates tokens.
             return callerLabels;
         }
     }

@@ -5,10 +5,10 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Crontabs;
 
-/// <summary>All crontabs of one import: the files that it names, and those in the directories that it names.</summary>
+/// <summary>All crontabs of one import, including the files in its directories.</summary>
 internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<string, string> tags, Terminal terminal)
 {
-    // Each file there belongs to the user that it is named after, which its lines do not say.
+    // Directories of per-user crontabs, where only the file name identifies the user.
     private static readonly string[] Spools = ["/spool/cron", "/spool/cron/crontabs", "/spool/cron/tabs", "/var/cron/tabs", "/etc/crontabs"];
 
     private readonly List<CrontabFile> files = [];
@@ -20,18 +20,18 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     private readonly HashSet<string> seen = [];
     private string title = "";
 
-    /// <summary>The call has a directory or several files, so messages name the file of each line.</summary>
+    /// <summary>True if the input is a directory or several files. Messages then include the file name.</summary>
     public bool HasSeveral { get; private set; }
 
     public IReadOnlyList<CrontabFile> Files => files;
 
-    /// <summary>Of the arguments that have one.</summary>
+    /// <summary>The sources of the path arguments. Standard input and pipes may have none.</summary>
     public IReadOnlyList<CrontabSource> Sources => sources;
 
     /// <summary>Directory entries that cron ignores.</summary>
     public IReadOnlyList<(string File, string Reason)> Skipped => skipped;
 
-    /// <summary>Why files could not be read.</summary>
+    /// <summary>An error message for each file that could not be read.</summary>
     public IReadOnlyList<string> Unreadable => unreadable;
 
     public IEnumerable<ImportLine> Lines => files.SelectMany(file => file.Lines);
@@ -44,8 +44,8 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     public bool Covers(string? label) => label is not null && sources.Exists(source => source.Covers(label));
 
     /// <param name="sourceName">The value of <c>--source</c>.</param>
-    /// <param name="sourceNeededBy">The option that cannot work without a source; null: there is none.</param>
-    /// <exception cref="Failure">The only file cannot be read, or the call is wrong.</exception>
+    /// <param name="sourceNeededBy">The option that requires a source, or null if none does.</param>
+    /// <exception cref="Failure">The only file cannot be read, or the arguments are invalid.</exception>
     public void Read(IReadOnlyList<string> paths, string? sourceName, string? sourceNeededBy)
     {
         HasSeveral = paths.Count > 1 || paths.Any(Directory.Exists);
@@ -85,7 +85,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
         static string? Counted(int count, string noun, string text) => count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
     }
 
-    /// <exception cref="Failure">No line runs anything.</exception>
+    /// <exception cref="Failure">The crontabs contain no jobs.</exception>
     public void ThrowIfEmpty()
     {
         if (byName.Count > 0) return;
@@ -120,7 +120,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
             return;
         }
 
-        // A guess could take a user such as mysql for the command, and run it as the node's user.
+        // Assume the system format in cron.d. Auto-detection could mistake a user such as mysql for the command, and run it as the node's user.
         var isCronD = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) == "cron.d";
         var options = isCronD && how is { System: null, User: null } ? how with { System = true } : how;
         foreach (var entry in entries.Order(StringComparer.Ordinal))
@@ -160,7 +160,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
         files.Add(file);
     }
 
-    // Named pipes and devices have no length, and opening one could block for ever.
+    // Named pipes and devices have length 0, and opening one could block forever.
     private static bool HasNoContent(string path)
     {
         try
@@ -169,7 +169,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Reading it reports the problem.
+            // The subsequent read reports the error.
             return false;
         }
     }

@@ -8,14 +8,14 @@ namespace Dcron.Cli.Crontabs;
 /// source can prune it. One path gives different sources on different machines, for different users and with different prefixes.
 /// </summary>
 /// <param name="Location">Host and absolute path, or the value of <c>--source</c>.</param>
-/// <param name="Qualifiers">The user and the prefix, as the end of the label; empty: there are none.</param>
+/// <param name="Qualifiers">The user and prefix, as a suffix of the label. Empty if neither is set.</param>
 internal sealed record CrontabSource(string Location, string Qualifiers, bool IsDirectory)
 {
     /// <summary>The value of the label <see cref="ImportRecord.SourceLabel"/>.</summary>
     public string Label => Location + Qualifiers;
 
     /// <param name="name">The value of <c>--source</c>.</param>
-    /// <returns>Null for standard input and pipes, whose paths say nothing about their content.</returns>
+    /// <returns>Null for standard input and pipes, whose paths do not identify their content.</returns>
     public static CrontabSource? Of(string path, bool isDirectory, string? name, CrontabOptions how, Terminal terminal)
     {
         var qualifiers = (how.User is null ? "" : $" user={how.User}") + (how.Prefix.Length == 0 ? "" : $" prefix={how.Prefix}");

@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Cli.Crontabs;
 
-/// <summary>What an import would do, or did.</summary>
+/// <summary>Prints the plan or the results of a crontab import.</summary>
 internal static class ImportReport
 {
     private const int MaxListed = 20;
@@ -52,7 +52,7 @@ internal static class ImportReport
             });
     }
 
-    /// <summary>Names the imported jobs that a later <c>--prune</c> of this crontab would leave behind.</summary>
+    /// <summary>Lists the imported jobs that a later <c>--prune</c> of this crontab would not delete.</summary>
     public static void NoteNotOwned(Terminal terminal, IReadOnlyDictionary<JobId, string?> sources)
     {
         foreach (var group in sources.OrderBy(job => job.Key).GroupBy(job => job.Value, job => job.Key))

@@ -4,10 +4,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Crontabs;
 
-/// <summary>The time zone in which this machine's own cron reads its crontabs.</summary>
+/// <summary>The time zone that this machine's cron uses.</summary>
 internal static class LocalZone
 {
-    /// <returns>An IANA id; null: UTC.</returns>
+    /// <returns>An IANA ID, or null for UTC.</returns>
     /// <exception cref="Failure">The machine's zone has no IANA id.</exception>
     public static string? Find(Terminal terminal)
     {

@@ -4,7 +4,7 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Cli.Doctor;
 
-/// <summary>A finding of the server as the commands print it.</summary>
+/// <summary>A server finding, formatted for the CLI.</summary>
 internal sealed record CheckRow(FindingResponse Source)
 {
     public const string Good = "ok", Fail = "fail";
@@ -18,10 +18,10 @@ internal sealed record CheckRow(FindingResponse Source)
 
     public string What => Finding.JobOf(Source.Subject) is { } job ? $"{job}: {Source.Cause}" : Source.Cause;
 
-    /// <summary>The cause and the remedy as one text. The cause of an alert may end with the remedy already.</summary>
+    /// <summary>The cause followed by the remedy, unless the cause already ends with it, as an alert's may.</summary>
     public string Text => What.EndsWith(Source.Remedy, StringComparison.Ordinal) ? What : $"{What.TrimEnd('.')}. {Source.Remedy}";
 
-    /// <summary>For what only this program can see.</summary>
+    /// <summary>Creates a row for a client-side finding.</summary>
     public static CheckRow Of(string check, string code, string severity, string cause, string remedy = "") =>
         new(new FindingResponse(check, code, severity, Finding.Cluster, cause, remedy, null));
 

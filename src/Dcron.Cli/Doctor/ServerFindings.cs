@@ -7,15 +7,15 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Doctor;
 
-/// <summary>The server's findings, with those that only a client can make: whether the server responds, and in which version.</summary>
-/// <param name="RootCause">Null: no check has failed.</param>
+/// <summary>The server's findings, plus the client-side checks of connectivity and version.</summary>
+/// <param name="RootCause">Null if no check has failed.</param>
 internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
 {
     private const string InstallMatching = "Install the dcron version that matches the nodes.";
 
     private static string Version => typeof(ServerFindings).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
-    /// <exception cref="Failure">The server responds, but refuses the caller.</exception>
+    /// <exception cref="Failure">The server responds, but denies access.</exception>
     public static async Task<ServerFindings> ReadAsync(Session session, CancellationToken cancel)
     {
         var (api, clock) = (session.Api, session.Terminal.Clock);
@@ -33,7 +33,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         }
     }
 
-    /// <summary>For commands about alerts, which are of no use if no channel delivers them.</summary>
+    /// <summary>Prints notification channel problems. The alert commands use it, because undelivered alerts are useless.</summary>
     public static async Task NoteChannelsAsync(Session session, CancellationToken cancel)
     {
         foreach (var row in (await ReadAsync(session, cancel)).Rows.Where(row => row is { Check: "channels", IsProblem: true }))
@@ -49,7 +49,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         }
         catch (Failure failure) when (failure.Status is 404 or 503)
         {
-            // A release before the list of findings, or a node that cannot check a token without a scheduler.
+            // The server predates the findings API (404), or cannot verify the token without a scheduler (503).
             var rows = (await api.GetHealthAsync(cancel)).Value.Checks.Select(check => RowOf(check.Key, check.Value)).ToList();
             if (failure.Status == 404) rows.AddRange(await CheckEarlierReleaseAsync(api, rows, cancel));
             else rows.Add(CheckRow.Of("nodes", "no-response", "critical", failure.Message));
@@ -57,7 +57,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         }
     }
 
-    // With readiness, these are all the checks that could fail in such a release, so scripts get the exit code that they got before.
+    // These checks and readiness are all that can fail in an earlier release, so scripts keep their exit codes.
     private static async Task<List<CheckRow>> CheckEarlierReleaseAsync(DcronApiClient api, List<CheckRow> readiness, CancellationToken cancel)
     {
         var found = new List<Finding>();

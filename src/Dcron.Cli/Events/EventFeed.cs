@@ -5,19 +5,17 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Events;
 
-/// <summary>
-/// The event stream of a node. A connection that breaks is made again and goes on where it was; only the first one must succeed.
-/// </summary>
-/// <param name="open">Opens the stream after the event of this id; null: at its beginning.</param>
+/// <summary>Reads a node's event stream, reconnecting and resuming if the connection breaks. Only the first connection must succeed.</summary>
+/// <param name="open">Opens the stream after the given event ID, or at the beginning if it is null.</param>
 internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, Terminal terminal)
 {
-    // The server sends a line every 15 s when there is nothing to tell.
+    // The server sends a keep-alive line every 15 s.
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
 
     private string? place;
 
-    /// <exception cref="Failure">The server refused, or the first connection failed.</exception>
+    /// <exception cref="Failure">The server rejected the request, or the first connection failed.</exception>
     public async IAsyncEnumerable<JsonElement> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         for (var first = true; ; first = false)
@@ -34,7 +32,7 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
         }
     }
 
-    // Null: not this time.
+    // Returns null if the server is unreachable during a reconnect.
     private async Task<HttpResponseMessage?> OpenAsync(bool first)
     {
         try
@@ -47,7 +45,7 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
         }
     }
 
-    // Null: the stream has ended.
+    // Returns null at the end of the stream.
     private async Task<JsonElement?> NextAsync(StreamReader lines, CancellationToken cancel)
     {
         var data = "";

@@ -30,8 +30,8 @@ internal static class EventsCommands
         { type, job, count };
     }
 
-    /// <summary>Prints events as they come.</summary>
-    /// <param name="most">Ends after so many.</param>
+    /// <summary>Prints events as they arrive.</summary>
+    /// <param name="most">The number of events after which to stop.</param>
     public static async Task FollowAsync(Session session, string? types, string? job, int most, CancellationToken cancel)
     {
         await foreach (var json in new EventFeed(last => session.Api.OpenEventsAsync(types, job, last, cancel), session.Terminal).ReadAsync(cancel))
@@ -43,7 +43,6 @@ internal static class EventsCommands
         }
     }
 
-    /// <summary>One event in words.</summary>
     internal static string Line(JsonElement json)
     {
         var told = ResponseReader.Read<ClusterEvent>(json);

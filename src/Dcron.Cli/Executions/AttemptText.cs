@@ -2,13 +2,13 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>How an attempt is put in words.</summary>
+/// <summary>Formats the fields of an attempt for display.</summary>
 internal static class AttemptText
 {
-    /// <summary>How it ended; while it has not, where it stands.</summary>
+    /// <summary>The attempt's outcome, or its state while it is unfinished.</summary>
     public static string Outcome(AttemptResponse attempt) => attempt.Outcome is { Length: > 0 } outcome ? outcome : attempt.State;
 
-    /// <summary>Without what is below a second, which a table has no room for.</summary>
+    /// <summary>The start time, truncated to seconds to fit in a table.</summary>
     public static string Started(AttemptResponse attempt) => attempt.StartedAt is { } time ? Instants.Text(time) : "";
 
     public static string Who(AttemptResponse attempt) => $"{attempt.Node}, attempt {attempt.Number}";
@@ -17,7 +17,7 @@ internal static class AttemptText
 
     public static string Memory(AttemptResponse attempt) => attempt.PeakMemoryBytes is { } bytes ? $"{(double)bytes / (1 << 20):0.#}MiB" : "";
 
-    /// <summary>From start to end, as <c>1.25 s</c>; empty while that is not known.</summary>
+    /// <summary>The duration, such as <c>1.25s</c>. Empty until the attempt has finished.</summary>
     public static string Took(AttemptResponse attempt) =>
         attempt.StartedAt is { } started && attempt.FinishedAt is { } finished ? $"{Math.Max(0, (finished - started).TotalSeconds):0.###}s" : "";
 }

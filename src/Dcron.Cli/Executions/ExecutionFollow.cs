@@ -7,7 +7,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>Stays with an execution until it has ended, and prints what its attempts write, one attempt after the other.</summary>
+/// <summary>Follows an execution until it finishes, and prints the output of its attempts in sequence.</summary>
 internal sealed class ExecutionFollow(Session session, string id)
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(500);
@@ -18,16 +18,16 @@ internal sealed class ExecutionFollow(Session session, string id)
     private readonly HashSet<string> printed = [];
     private readonly HashSet<string> said = [];
 
-    /// <summary>False: only wait for the outcome.</summary>
+    /// <summary>If false, only waits for the outcome.</summary>
     public bool PrintsOutput { get; init; } = true;
 
-    /// <summary>How many of the lines that an attempt has already written are printed; null: all.</summary>
+    /// <summary>The number of existing output lines to print, or null for all.</summary>
     public int? Tail { get; init; }
 
-    /// <summary>The server has just accepted it, so even the first request is retried.</summary>
+    /// <summary>The server has just accepted the execution, so even the first request is retried.</summary>
     public bool IsKnownToExist { get; init; }
 
-    /// <summary>The execution as it ended. Where its attempts stand is said on standard error meanwhile.</summary>
+    /// <summary>Returns the finished execution. State changes of its attempts are printed on standard error.</summary>
     public async Task<Response<ExecutionResponse>> RunAsync(CancellationToken cancel)
     {
         for (var first = !IsKnownToExist; ; first = false)
@@ -61,7 +61,7 @@ internal sealed class ExecutionFollow(Session session, string id)
         }
     }
 
-    // One that never had a node has written nothing.
+    // An attempt that was never placed on a node has no output.
     private static bool HasBegun(AttemptResponse attempt) => attempt.Node.Length > 0 && (attempt.Outcome is { Length: > 0 } || attempt.State == "running");
 
     private static string Where(AttemptResponse attempt) =>
@@ -89,7 +89,7 @@ internal sealed class ExecutionFollow(Session session, string id)
         var feed = new EventFeed(Open, session.Terminal);
         await foreach (var json in feed.ReadAsync(cancel))
         {
-            // The last event has none.
+            // The final event has no text.
             if (json.Raw(nameof(OutputEvent.Text)) is null) return;
             var part = ResponseReader.Read<OutputEvent>(json);
             if (part.Skipped > 0) session.Terminal.Note($"{part.Skipped} bytes of output omitted here");

@@ -8,7 +8,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>Ends an execution: what runs is stopped, what has not started never will, and nothing is tried again.</summary>
+/// <summary>Kills an execution: stops its running attempts, and cancels pending attempts and retries.</summary>
 internal static class ExecutionKill
 {
     public static Verb Build(GlobalOptions options)
@@ -71,7 +71,7 @@ internal static class ExecutionKill
         return verb;
     }
 
-    // The states cover a client whose clock is behind the server's.
+    // Attempt states are checked too, in case the client's clock is behind the server's.
     private static bool IsActive(ExecutionResponse execution, DateTimeOffset now) =>
         execution.Due <= now || execution.Trigger == "manual"
         || execution.Attempts.Any(attempt => attempt.State is "running" or "queued" || attempt.StartedAt is not null);
@@ -92,7 +92,7 @@ internal static class ExecutionKill
             }
             catch (Failure failure) when (failure.Status == 404 || failure.Message.Contains("has ended already", StringComparison.Ordinal))
             {
-                // It ended, or was withdrawn, after the list was read.
+                // The execution finished or was revoked after the list was read.
             }
         });
         await session.PrintListAsync(

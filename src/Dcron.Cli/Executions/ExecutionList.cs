@@ -7,7 +7,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>Executions of all jobs: what is open, and what has ended and how.</summary>
+/// <summary><c>dcron execution list</c>: lists the executions of all jobs.</summary>
 internal static class ExecutionList
 {
     public static Verb Build(GlobalOptions options)
