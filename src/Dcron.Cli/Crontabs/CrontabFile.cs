@@ -91,6 +91,9 @@ internal sealed class CrontabFile(string name, string? source)
 
     private static string Shown(CrontabNote note) => $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{Cut(note.Text)}";
 
-    private static string Cut(string text) =>
-        new string([.. text.Take(LongestText).Select(c => char.IsControl(c) ? ' ' : c)]) + (text.Length > LongestText ? "..." : "");
+    private static string Cut(string text)
+    {
+        var printable = new string([.. text.Take(LongestText).Select(c => char.IsControl(c) ? ' ' : c)]);
+        return text.Length > LongestText ? printable + "..." : printable;
+    }
 }

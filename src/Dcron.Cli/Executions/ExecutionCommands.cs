@@ -87,8 +87,10 @@ internal static class ExecutionCommands
         grid.Print(terminal);
     }
 
-    private static string Reason(AttemptResponse attempt) =>
-        attempt.Reason is { Length: > 0 } reason ? reason
-        : attempt is { StartedAt: null, StartAt: { } start } ? $"starts at {start.Text()}"
-        : "";
+    private static string Reason(AttemptResponse attempt) => attempt switch
+    {
+        { Reason: { Length: > 0 } reason } => reason,
+        { StartedAt: null, StartAt: { } start } => $"starts at {start.Text()}",
+        _ => "",
+    };
 }

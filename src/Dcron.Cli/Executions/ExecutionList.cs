@@ -71,8 +71,10 @@ internal static class ExecutionList
     }
 
     // A kill gives the execution its reason at once, but an awaited attempt keeps running until its node returns.
-    private static string? Reason(ExecutionResponse execution, AttemptResponse last) =>
-        execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null) is { } awaited
-            ? execution.Reason.Length > 0 ? $"{execution.Reason} (pending: {awaited.Reason})" : awaited.Reason
-            : execution.Reason.Length > 0 ? execution.Reason : last.Reason;
+    private static string? Reason(ExecutionResponse execution, AttemptResponse last)
+    {
+        var awaited = execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null);
+        if (execution.Reason.Length == 0) return (awaited ?? last).Reason;
+        return awaited is null ? execution.Reason : $"{execution.Reason} (pending: {awaited.Reason})";
+    }
 }
