@@ -3,17 +3,14 @@ using Dcron.Application.Events;
 
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// Server-sent events to one watcher, until it leaves or the node stops. It goes on after <c>Last-Event-ID</c> as long as the ring knows
-/// what came since; where it does not, an event <c>missed</c> says so: whoever keeps a picture then has to read it anew.
-/// </summary>
-/// <param name="seen">Null: the watcher sees all jobs.</param>
+/// <summary>Streams server-sent events to one client until it disconnects or the node stops. It resumes after <c>Last-Event-ID</c> if the ring buffer still has the later events. Otherwise a <c>missed</c> event tells the client to reload its state.</summary>
+/// <param name="seen">Null if the client may see all jobs.</param>
 internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilter filter, VisibleUpdates? seen, CancellationToken stopping) : IResult
 {
-    /// <summary>How often a line is sent when there is nothing to tell, so that both sides and what is between them know that the other lives.</summary>
+    /// <summary>Interval of keep-alive lines on an idle stream, so that both ends and any proxy see a live connection.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
-    // Updates come in bursts, and each write is a packet.
+    // Updates arrive in bursts. Batching them saves packets.
     private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(20);
 
     private const int MaxAtOnce = 500;
@@ -23,7 +20,7 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(httpContext.RequestAborted, stopping);
         var response = httpContext.Response;
         response.ContentType = "text/event-stream";
-        response.Headers["X-Accel-Buffering"] = "no"; // nginx would hold it back
+        response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         try
         {
             var (place, missed) = Begin(httpContext.Request);
@@ -32,7 +29,7 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            // The watcher has left, or the node stops: the stream has no other end.
+            // The client disconnected or the node is stopping. The stream always ends this way.
         }
     }
 
@@ -58,7 +55,7 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
 
             missed = false;
             if (found.Count == MaxAtOnce && clock.GetElapsedTime(wrote) < Heartbeat) continue;
-            // What others watch for is no sign of life to this one.
+            // Filtered-out events do not postpone the heartbeat, because this client never receives them.
             var quiet = Heartbeat - clock.GetElapsedTime(wrote);
             if (quiet > TimeSpan.Zero && await HappensAsync(changed, quiet, ended))
             {
@@ -71,7 +68,7 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
         }
     }
 
-    // False: nothing did in that time.
+    // Returns false on timeout.
     private async Task<bool> HappensAsync(Task changed, TimeSpan within, CancellationToken ended)
     {
         try

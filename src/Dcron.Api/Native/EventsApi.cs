@@ -7,7 +7,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>What happens in the cluster, as it happens: a stream of server-sent events.</summary>
+/// <summary>Streams cluster events as server-sent events.</summary>
 internal static class EventsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
@@ -52,19 +52,19 @@ internal static class EventsApi
     }
 }
 
-/// <summary>Which updates a watcher wants; null: all.</summary>
+/// <summary>Selects the updates that a client subscribed to. A null criterion matches everything.</summary>
 internal sealed record EventFilter(IReadOnlyCollection<string>? Types, JobId? Job)
 {
     public bool Takes(NumberedUpdate one) =>
         (Types is null || Types.Contains(UpdateJson.TypeOf(one.Update))) && (Job is null || UpdateJson.JobOf(one.Update) == Job);
 }
 
-/// <summary>The place of a watcher in the stream, as it stands in <c>id:</c> and comes back in <c>Last-Event-ID</c>.</summary>
+/// <summary>A position in the event stream, sent as <c>id:</c> and returned in <c>Last-Event-ID</c>.</summary>
 internal static class EventPlace
 {
     public static string Write(string generation, long number) => string.Create(CultureInfo.InvariantCulture, $"{generation}-{number}");
 
-    /// <summary>Null: it is of another process, or no place at all.</summary>
+    /// <summary>Returns null if the id is malformed or came from another process.</summary>
     public static long? Read(string generation, string text) =>
         text.Length > generation.Length + 1
         && text.StartsWith(generation, StringComparison.Ordinal) && text[generation.Length] == '-'

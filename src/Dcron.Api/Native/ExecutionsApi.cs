@@ -8,15 +8,14 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Executions, and what became of each due time.</summary>
+/// <summary>Endpoints for executions and the outcome of each due time.</summary>
 internal static class ExecutionsApi
 {
     private static readonly TimeSpan DefaultWindow = TimeSpan.FromHours(24);
 
-    // A job due every second has fewer due times in it than are accounted for at once.
+    // Short enough that a job due every second stays under the accounting limit.
     private static readonly TimeSpan BusyWindow = TimeSpan.FromHours(2);
 
-    /// <summary>What is wrong with the beginning of a time that holds too many due times.</summary>
     internal static readonly string TooMuch =
         $"the time range is too long for one response (at most {Accounting.MaxEntries} due times, fewer if each ran on many nodes); request a shorter range";
 
@@ -108,7 +107,7 @@ internal static class ExecutionsApi
         if (query.Refusal is { } refusal) return refusal;
 
         var page = await client.ListExecutionsAsync(job, place, limit, http.RequestAborted);
-        // A deleted job's history stays readable; only a name without any is unknown.
+        // A deleted job's history stays readable, so return 404 only if there is no history either.
         if (page.Items.IsEmpty && place is null && await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
         var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
         return JsonAnswer.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
@@ -140,7 +139,7 @@ internal static class ExecutionsApi
             }
             catch (TooManyDueTimesException)
             {
-                // A shorter time, then.
+                // Try the shorter range.
             }
         }
 
@@ -150,7 +149,7 @@ internal static class ExecutionsApi
 
     private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobId job, DateTimeOffset from, DateTimeOffset to)
     {
-        // Whoever asks from a due time means to see it; the client excludes it.
+        // 'from' is inclusive in the API, but exclusive in the client method.
         var entries = await client.AccountAsync(job, from.AddTicks(-1), to, http.RequestAborted);
         return entries is { } found ? JsonAnswer.List(found.Select(entry => entry.ToResponse())) : ApiProblem.NotFound(job);
     }

@@ -9,7 +9,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The list of findings, and the probes of load balancers and supervisors, which render a part of it.</summary>
+/// <summary>Endpoints for health findings, and the liveness and readiness probes.</summary>
 internal static class HealthApi
 {
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];

@@ -9,7 +9,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Executions of all jobs: a list that can be filtered, and how many there were and will be.</summary>
+/// <summary>Endpoints that search the executions of all jobs and count them over time.</summary>
 internal static class HistoryApi
 {
     private const string List = "executions";
@@ -67,7 +67,7 @@ internal static class HistoryApi
         if (wanted.From > wanted.To) query.Wrong("from", "must not be after 'to'");
         if (state == "open" && !wanted.Outcomes.IsEmpty) query.Wrong("outcome", "applies only to finished executions and cannot be combined with state=open");
         var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        // A place among those that are open says nothing in a list without them.
+        // A cursor into the open executions is invalid for a list without them, so that list has its own scope.
         var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + List : List;
         var place = query.Place(list);
         if (query.Refusal is { } refusal) return refusal;
@@ -82,7 +82,7 @@ internal static class HistoryApi
         var query = new QueryReader(http.Request, "from", "to", "step", "job");
         var step = query.Duration("step", DefaultStep, TimeSpan.FromSeconds(1));
         if (step > LongestStep) query.Wrong("step", $"must be at most {DurationText.Format(LongestStep)}", "1d");
-        // Whole steps, so that whoever asks again a little later sees the same ones.
+        // Align to whole steps, so that a slightly later request gets the same buckets.
         var from = query.Time("from") ?? Floor(query.Time("to") - Day ?? clock.GetUtcNow() - (Day / 2), step);
         var to = query.Time("to") ?? from + Day;
         var job = query.Job("job");

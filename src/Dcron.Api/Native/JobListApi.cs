@@ -9,7 +9,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The list of jobs by filter and order, read from this node's picture of them.</summary>
+/// <summary>Lists jobs from this node's read model, filtered and sorted.</summary>
 internal static class JobListApi
 {
     private const string List = "jobs";
@@ -39,7 +39,7 @@ internal static class JobListApi
         var query = new QueryReader(http.Request, "limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort");
         var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var (wanted, onlyBlocked) = (Read(query), query.Flag("blocked"));
-        // A place in one order says nothing in another.
+        // A cursor is valid only for the sort order that produced it.
         var list = wanted is { Sort: JobSort.Name, Descending: false } ? List : $"{List} {wanted.Sort} {wanted.Descending}";
         var after = query.Place(list) is { } place ? ReadPlace(place) : null;
         if (query.Refusal is { } refusal) return refusal;
@@ -75,7 +75,7 @@ internal static class JobListApi
         return null;
     }
 
-    // Its checksum says that it was written here.
+    // The cursor's checksum shows that this API wrote it, so it needs no further validation.
     private static JobPlace? ReadPlace(string place) =>
         place.Split(' ') is [var key, var job] ? new JobPlace(long.Parse(key, CultureInfo.InvariantCulture), JobId.Of(job)) : null;
 }

@@ -6,15 +6,15 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>How jobs are read: also while a scheduler takes over, and when there is none.</summary>
+/// <summary>Job reads that also work during a failover and without an active scheduler.</summary>
 internal static class JobReads
 {
-    /// <summary>Since how many seconds nobody has told this node of changes; not there while somebody does.</summary>
+    /// <summary>Seconds since the read model stopped receiving updates. Absent while it is current.</summary>
     public const string StaleSeconds = "X-Dcron-Stale-Seconds";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="SchedulerUnavailableException">This node has not heard of any job since it started.</exception>
+    /// <exception cref="SchedulerUnavailableException">This node has not received the job list since it started.</exception>
     public static async Task<JobReadModel> AllAsync(HttpContext http, IJobProjection projection, TimeProvider clock)
     {
         var picture = await projection.FreshAsync(http.RequestAborted);
@@ -22,11 +22,8 @@ internal static class JobReads
         return picture;
     }
 
-    /// <summary>
-    /// One job, from the scheduler: whoever is about to change it has to know it as it is, by whichever node it was changed last. Where the
-    /// scheduler does not answer at once, as this node knows it; that there is no such job only the scheduler can say.
-    /// </summary>
-    /// <exception cref="SchedulerUnavailableException">This node does not know the job, and no scheduler answers.</exception>
+    /// <summary>Reads a job from the scheduler, because a client that is about to edit it needs the latest version. Falls back to the read model if the scheduler is slow. Only the scheduler can confirm that a job does not exist.</summary>
+    /// <exception cref="SchedulerUnavailableException">The job is not in the read model, and no scheduler responds.</exception>
     public static async Task<(JobView? Job, bool Exact)> OneAsync(HttpContext http, JobId job, IDcronClient client, IJobProjection projection, TimeProvider clock)
     {
         var asked = client.FindJobAsync(job, http.RequestAborted);

@@ -14,7 +14,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Jobs: define, look at, delete, run, pause, resume.</summary>
+/// <summary>Endpoints that define, show, delete, run, pause and resume jobs.</summary>
 internal static class JobsApi
 {
     public static void Map(IEndpointRouteBuilder api)
@@ -108,7 +108,7 @@ internal static class JobsApi
         if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
 
-        // Once it is gone, nobody can be asked who ran after it.
+        // Read the dependent jobs first: they cannot be looked up after the deletion.
         var followers = (await client.FindJobAsync(job, http.RequestAborted))?.Followers ?? [];
         var reply = await conditions.SendAsync(client, job, expected => new JobCommand.Delete(job) { Expected = expected }, http.RequestAborted);
         if (reply is not JobReply.Accepted accepted) return Refusal(reply);
@@ -133,7 +133,7 @@ internal static class JobsApi
         return await AnswerAsync(http, client, warner, job, reply);
     }
 
-    /// <summary>The job as it is after a command.</summary>
+    /// <summary>Responds with the job's state after a command.</summary>
     internal static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobWarner warner, JobId job, JobReply reply)
     {
         if (reply is not JobReply.Accepted accepted) return Refusal(reply);

@@ -16,7 +16,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The report of a window, and its repair.</summary>
+/// <summary>Endpoints for the run report and for reruns of its failed due times.</summary>
 internal static class NightApi
 {
     public static readonly Parameter Label = Parameter.OfText("label", "Filter jobs by label, as `name=value`.", "team=billing");

@@ -10,7 +10,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The nodes, as the node asked sees them. All views answer without a scheduler.</summary>
+/// <summary>Endpoints for nodes, as seen by the responding node. Reads work without an active scheduler.</summary>
 internal static class NodesApi
 {
     private static readonly Parameter[] Filters =

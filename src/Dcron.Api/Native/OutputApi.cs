@@ -6,7 +6,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;
 
-/// <summary>What an attempt writes, while it runs and afterwards.</summary>
+/// <summary>Serves the output of running and finished attempts.</summary>
 internal static class OutputApi
 {
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
@@ -15,7 +15,7 @@ internal static class OutputApi
     {
         if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
         var query = new QueryReader(http.Request, "follow", "node", "attempt", "offset");
-        // Whoever wants no body waits for no end of it.
+        // A HEAD response has no body, so there is nothing to follow.
         var follow = query.Flag("follow") && !HttpMethods.IsHead(http.Request.Method);
         var node = query.Text("node");
         var number = query.Text("attempt") is null ? (int?)null : query.Number("attempt", 1, 1, int.MaxValue);
@@ -25,7 +25,7 @@ internal static class OutputApi
         var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
         http.Response.RegisterForDispose(ended);
         var found = await client.FindExecutionAsync(execution, http.RequestAborted);
-        // Who has just asked for a run wants to see it, and it may have to wait for a node first.
+        // A run that was just requested may not have a node yet. Wait until it has one.
         while (follow && found is { Outcome: null } && found.Attempts.All(a => a.Id.Node.Length == 0))
         {
             await Task.Delay(LookAgainAfter, clock, ended.Token);
@@ -38,7 +38,7 @@ internal static class OutputApi
         return new OutputStream(attempt, parts, clock, ended.Token);
     }
 
-    // Of several, the one that started last: a retry rather than what it repeats.
+    // Prefers the matching attempt that started last, so a retry wins over the attempt that it repeats.
     private static AttemptView? Choose(ExecutionView execution, string? node, int? number) => execution.Attempts
         .Where(a => a.Id.Node.Length > 0 && (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number))
         .OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue).ThenBy(a => a.Id.Number)
@@ -46,7 +46,7 @@ internal static class OutputApi
 
     private static long OffsetOf(HttpRequest request, QueryReader query)
     {
-        // A browser that lost its connection says so where it was, and repeats the rest of the request as it was.
+        // A reconnecting browser repeats the original query, so Last-Event-ID takes precedence over 'offset'.
         if (request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)) return seen;
         if (query.Text("offset") is not { } text) return 0;
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)) return offset;

@@ -5,10 +5,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// The output of one attempt as plain text or, where the client accepts them, as server-sent events. An event's id is where the next
-/// one begins, so that a client that lost its connection goes on from there.
-/// </summary>
+/// <summary>Streams an attempt's output as plain text, or as server-sent events if the client accepts them. An event's id is the offset of the next event, so a client can resume from it.</summary>
 internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPart> parts, TimeProvider clock, CancellationToken ended) : IResult
 {
     private const string Events = "text/event-stream";
@@ -35,11 +32,11 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            // The reader has left, or the node stops.
+            // The client disconnected or the node is stopping.
         }
         finally
         {
-            // It cannot be disposed of while it looks for the next part.
+            // The enumerator cannot be disposed while MoveNextAsync is pending.
             await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -47,7 +44,7 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
     private void Begin(HttpResponse response, bool events)
     {
         response.ContentType = events ? Events : "text/plain; charset=utf-8";
-        response.Headers["X-Accel-Buffering"] = "no"; // nginx would hold it back
+        response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         response.Headers["X-Dcron-Attempt"] = string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(attempt.Node)}/{attempt.Number}");
     }
 
@@ -59,7 +56,7 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
             {
                 return await next.WaitAsync(Heartbeat, clock, ended);
             }
-            // The next part may come just as the time is over.
+            // The next part may arrive just as the timeout expires.
             catch (TimeoutException) when (!next.IsFaulted)
             {
                 if (events) await WriteAsync(response, ": still here\n\n");

@@ -12,7 +12,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Pauses of every job with a label, and of all jobs.</summary>
+/// <summary>Endpoints for label pauses and the cluster-wide pause.</summary>
 internal static class PausesApi
 {
     private const int LongestLabel = 1200;
@@ -77,7 +77,7 @@ internal static class PausesApi
             : Answer(answer);
     }
 
-    // Like the resume of a job, it may be repeated.
+    // Idempotent, like resuming a job.
     private static async Task<IResult> ResumeAllAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;

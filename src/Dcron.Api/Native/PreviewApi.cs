@@ -16,7 +16,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;
 
-/// <summary>What a job would do that is not there yet: when it is due under the calendars there are, and which nodes could run it now.</summary>
+/// <summary>Previews an unsaved job: its due times under the current calendars, and the nodes that could run it.</summary>
 internal static class PreviewApi
 {
     public static void Map(IEndpointRouteBuilder api) => api.MapPost("/preview", PreviewAsync).Needs(Right.See)
@@ -49,7 +49,7 @@ internal static class PreviewApi
             job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", from, candidates.ToResponse(), warnings, [.. due.Select(bound.DueTimeAt)], Next: null));
     }
 
-    /// <summary>Reads a job document that may lack its name, for which only 'H' and jitter ask, and its work, on which neither due times nor nodes depend.</summary>
+    /// <summary>Reads a job document in which name and work are optional. Only 'H' and jitter use the name, and the work affects neither due times nor nodes.</summary>
     internal static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobDefinition? job, out IReadOnlyList<Problem> problems)
     {
         using var document = JsonText.MemberOf(root, "work") is null ? WithWork(root) : null;
@@ -57,7 +57,7 @@ internal static class PreviewApi
         return JobDocument.TryRead(document?.RootElement ?? root, name, out job, out problems);
     }
 
-    // Member by member as they stand, but for a work that is null.
+    // Copies the other members verbatim, and replaces a missing or null "work" with a no-op.
     private static JsonDocument WithWork(JsonElement root) => JsonDocument.Parse(
         "{\"work\":{\"kind\":\"noop\"}"
         + string.Concat(root.EnumerateObject().Select(member => member.ToString()).Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal)).Select(member => "," + member))

@@ -6,7 +6,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>The limits on what runs at once, and who waits for a slot.</summary>
+/// <summary>Shows the concurrency limits and the executions that are waiting for a slot.</summary>
 internal static class QueueApi
 {
     public static void Map(IEndpointRouteBuilder api) =>

@@ -7,7 +7,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>What jobs were defined as before.</summary>
+/// <summary>Lists a job's earlier definitions.</summary>
 internal static class RevisionsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>

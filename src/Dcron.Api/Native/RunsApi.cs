@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Runs by hand: begun, and killed.</summary>
+/// <summary>Endpoints that start manual runs, kill executions and mark them as succeeded.</summary>
 internal static class RunsApi
 {
     public const string KeyHeader = "Idempotency-Key";
@@ -99,7 +99,7 @@ internal static class RunsApi
     {
         var values = request.Headers[KeyHeader];
         key = values.Count == 0 ? null : values.ToString();
-        // The standard to be has it in quotes; most clients leave them out.
+        // The draft standard quotes the value, but most clients do not.
         if (key is ['"', .. var inner, '"']) key = inner;
         if (key is null || (values.Count == 1 && key.Length is > 0 and <= LongestKey && key.All(c => c is >= ' ' and <= '~'))) return null;
         return new ApiProblem(ProblemKind.BadRequest,

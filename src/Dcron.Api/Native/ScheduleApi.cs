@@ -11,7 +11,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;
 
-/// <summary>When is a job due, or would it be?</summary>
+/// <summary>Endpoints for the next due times of a job or of any schedule.</summary>
 internal static class ScheduleApi
 {
     internal const int DefaultCount = 10;
@@ -20,7 +20,7 @@ internal static class ScheduleApi
     internal static readonly Parameter Count = Parameter.Number("count", "Maximum number of due times to return.", DefaultCount, 1, MaxCount);
     internal static readonly Parameter From = Parameter.Time("from", "Return due times after this time. Defaults to now.", "2026-11-24T07:00:00Z");
 
-    // Only 'H' asks for the name; whoever leaves it out sees the slots of a job that is called so.
+    // The job name to use when the request has none. It affects only the value of 'H'.
     internal static readonly JobId NoName = JobId.Of("preview");
 
     public static void Map(IEndpointRouteBuilder api)

@@ -9,7 +9,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>API tokens, and who the caller is.</summary>
+/// <summary>Endpoints for API tokens and the caller's identity.</summary>
 internal static class TokensApi
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -8,7 +8,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Invitations, the nodes' certificates, their revocation, and a new authority.</summary>
+/// <summary>Endpoints for invitations, node certificates, revocation and CA rotation.</summary>
 internal static class TrustApi
 {
     public static void Map(IEndpointRouteBuilder api)
@@ -45,7 +45,7 @@ internal static class TrustApi
         var body = await TextMembers.ReadAsync(http.Request, "roles", "for");
         if (body.Refusal is { } refusal) return refusal;
         ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
-        // Text that is not a duration is refused as one that is out of range.
+        // An unparsable duration becomes zero, which is then rejected as out of range.
         var lasts = DurationText.TryParse(body["for"] ?? "1h", out var read) ? read : TimeSpan.Zero;
         return await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), ToResponse);
     }

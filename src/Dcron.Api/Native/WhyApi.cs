@@ -10,7 +10,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Why did a job run, or not?</summary>
+/// <summary>Explains why a job did or did not run.</summary>
 internal static class WhyApi
 {
     public static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, JobWarner warner, TimeProvider clock)

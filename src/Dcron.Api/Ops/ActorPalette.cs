@@ -3,13 +3,13 @@ using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The actors of the node that is asked.</summary>
+/// <summary>Ops commands that inspect this node's actors.</summary>
 internal static class ActorPalette
 {
-    // A busy executor has thousands that are all alike.
+    // A busy executor has thousands of similar child actors.
     private const int MaxAlike = 20;
 
-    /// <param name="system">Null: this process has none.</param>
+    /// <param name="system">Null if this process has no actor system.</param>
     public static OpsPalette Of(ActorSystem? system) => new("actor", "inspect this node's actors",
         [OpsCommand.Of("hierarchy", "list all actors under /user with their mailbox sizes", (_, _) => Task.FromResult(Show(system)))]);
 
