@@ -39,10 +39,12 @@ internal static class OutputApi
     }
 
     // Prefers the matching attempt that started last, so a retry wins over the attempt that it repeats.
-    private static AttemptView? Choose(ExecutionView execution, string? node, int? number) => execution.Attempts
-        .Where(a => a.Id.Node.Length > 0 && (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number))
-        .OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue).ThenBy(a => a.Id.Number)
-        .LastOrDefault();
+    private static AttemptView? Choose(ExecutionView execution, string? node, int? number)
+    {
+        var placed = execution.Attempts.Where(a => a.Id.Node.Length > 0);
+        var matching = placed.Where(a => (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number));
+        return matching.OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue).ThenBy(a => a.Id.Number).LastOrDefault();
+    }
 
     private static long OffsetOf(HttpRequest request, QueryReader query)
     {

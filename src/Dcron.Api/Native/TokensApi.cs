@@ -69,10 +69,15 @@ internal static class TokensApi
         return JsonAnswer.Of(new TokensRevokedResponse([.. answer.Tokens.Select(token => ToResponse(token, clock))], answer.Unreached));
     }
 
-    private static TokenResponse ToResponse(AccessToken token, TimeProvider clock, string? text = null) => new(
-        text, token.Id, TokenFactory.KindOf(token.Use), token.Caller.Name, token.Caller.Role.Word(), LabelsOf(token.Caller), token.Caller.ExpiresAt,
-        token.CountsAt(clock.GetUtcNow()) ? "valid" : token.RevokedAt is null ? "expired" : "revoked",
-        token.Maker, token.CreatedAt, token.LastUsedAt, token.RevokedAt);
+    private static TokenResponse ToResponse(AccessToken token, TimeProvider clock, string? text = null)
+    {
+        var caller = token.Caller;
+        var invalidState = token.RevokedAt is null ? "expired" : "revoked";
+        var state = token.CountsAt(clock.GetUtcNow()) ? "valid" : invalidState;
+        return new(
+            text, token.Id, TokenFactory.KindOf(token.Use), caller.Name, caller.Role.Word(), LabelsOf(caller), caller.ExpiresAt, state,
+            token.Maker, token.CreatedAt, token.LastUsedAt, token.RevokedAt);
+    }
 
     private static Dictionary<string, string> LabelsOf(Caller caller) =>
         caller.Labels.DistinctBy(label => label.Name).ToDictionary(label => label.Name, label => label.Value);
