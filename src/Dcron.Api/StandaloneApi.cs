@@ -7,10 +7,10 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Api;
 
-/// <summary>What a node answers on its HTTP port while it runs without its store or cluster: the health routes, and the cause for everything else.</summary>
+/// <summary>The HTTP API of a node that runs without its store or cluster. It serves the health routes, and an error with the cause for everything else.</summary>
 public static class StandaloneApi
 {
-    /// <param name="tokens">Null: authentication is disabled.</param>
+    /// <param name="tokens">Null if authentication is disabled.</param>
     public static void UseStandaloneApi(this IApplicationBuilder app, ApiSettings settings, StandaloneStatus status, OfflineTokens? tokens)
     {
         app.Use(new BrowserGuard(settings).AdmitAsync);

@@ -8,7 +8,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The members of the cluster.</summary>
+/// <summary>Ops commands for cluster membership.</summary>
 internal static class ClusterPalette
 {
     public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates) => new("cluster", "manage cluster nodes",

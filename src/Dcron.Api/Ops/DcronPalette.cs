@@ -12,7 +12,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The jobs, and who schedules them.</summary>
+/// <summary>Ops commands for jobs and the scheduler.</summary>
 public static class DcronPalette
 {
     private static readonly OpsArgument Job = new("job", "-j", "job name");
@@ -80,7 +80,7 @@ public static class DcronPalette
         var answer = await client.WhyAsync(job, new WhyQuestion(null, null, null), cancel) ?? throw RefusalException.NotFound(job);
         var rows = answer.Entries.Select(e => (string[])[TimeOf(e.Due), e.Outcome, e.Node ?? "", e.Reason]);
         var table = answer.Entries.IsEmpty ? ["no due times yet"] : OpsTable.Lines(["DUE", "OUTCOME", "NODE", "WHY"], rows);
-        // Earlier releases stored reasons with control characters, which a terminal would obey.
+        // Earlier releases stored reasons with control characters, which a terminal would interpret.
         return answer.Now.Select(reason => "now: " + reason).Concat(table).Select(line => OperatorNote.Clean(line, line.Length));
     }
 

@@ -1,6 +1,6 @@
 namespace Dcron.Api.Ops;
 
-/// <summary>The log of the node that is asked.</summary>
+/// <summary>Ops commands that read this node's log.</summary>
 internal static class LogPalette
 {
     private const int UsualPeek = 50;

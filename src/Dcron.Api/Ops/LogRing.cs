@@ -6,12 +6,12 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The last lines of this node's log, for whoever cannot reach its standard output. Passwords in them are masked.</summary>
+/// <summary>Keeps this node's latest log lines, with passwords masked, for operators who cannot read its standard output.</summary>
 public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
 {
     public const int Capacity = 1000;
 
-    // An exception can be as long as a book.
+    // Exception texts can be very long.
     private const int LongestLine = 4000;
 
     private readonly MessageTemplateTextFormatter sentence = new("{Level:u3} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);

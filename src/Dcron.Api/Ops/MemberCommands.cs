@@ -6,7 +6,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The commands that change who is in the cluster and who works. What would do harm is refused; only <c>dcron cluster ... --force</c> does it all the same.</summary>
+/// <summary>Ops commands that change membership or drain nodes. Unsafe requests are rejected; only <c>dcron cluster ... --force</c> overrides that.</summary>
 internal static class MemberCommands
 {
     private static readonly OpsArgument Node = new("node", "-n", "node name");

@@ -2,7 +2,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The lines of a command as plain text, each sent when it comes.</summary>
+/// <summary>Streams an ops command's output as plain text, line by line.</summary>
 internal sealed class OpsAnswer : IResult
 {
     private readonly CancellationTokenSource ended;
@@ -15,8 +15,8 @@ internal sealed class OpsAnswer : IResult
         lines = command.Run(values, ended.Token).GetAsyncEnumerator(ended.Token);
     }
 
-    /// <summary>Waits for the first line of a command that has an end, so that what goes wrong until then is a problem and no broken answer.</summary>
-    /// <exception cref="OpsRefusedException">It cannot be carried out.</exception>
+    /// <summary>Waits for the first line, unless the command is endless, so that an early error becomes a problem response instead of a truncated one.</summary>
+    /// <exception cref="OpsRefusedException">The command cannot be executed.</exception>
     public static async Task<IResult> BeginAsync(OpsCommand command, OpsValues values, CancellationToken aborted, CancellationToken stopping)
     {
         var answer = new OpsAnswer(command, values, CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping));
@@ -35,7 +35,7 @@ internal sealed class OpsAnswer : IResult
     {
         var response = httpContext.Response;
         response.ContentType = "text/plain; charset=utf-8";
-        response.Headers["X-Accel-Buffering"] = "no"; // nginx would hold it back
+        response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         try
         {
             if (isEndless) await response.Body.FlushAsync(ended.Token);
@@ -52,7 +52,7 @@ internal sealed class OpsAnswer : IResult
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            // Whoever asked has left, or the node stops.
+            // The client disconnected or the node is stopping.
         }
         finally
         {

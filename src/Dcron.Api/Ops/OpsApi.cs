@@ -12,7 +12,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>The commands for operators over HTTP: what there is, and one line of them.</summary>
+/// <summary>Endpoints that list and run ops commands.</summary>
 internal static class OpsApi
 {
     public static void Map(IEndpointRouteBuilder api)
@@ -27,7 +27,7 @@ internal static class OpsApi
             .Refuses(ProblemKind.OpsRefused);
     }
 
-    /// <summary>The console with all palettes of this node.</summary>
+    /// <summary>Creates the console with all command palettes.</summary>
     public static OpsConsole ConsoleOf(IServiceProvider services)
     {
         var (client, nodes) = (services.GetRequiredService<IDcronClient>(), services.GetRequiredService<NodeService>());

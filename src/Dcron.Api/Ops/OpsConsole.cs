@@ -4,15 +4,15 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>Finds the command that a line means, and runs it.</summary>
+/// <summary>Parses ops command lines.</summary>
 internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
 {
     private const string Help = "help";
 
     public ImmutableArray<OpsPalette> Palettes { get; } = palettes;
 
-    /// <summary>A line such as <c>dcron pause nightly -r 'the disk is full'</c>, ready to run.</summary>
-    /// <exception cref="OpsRefusedException">There is no such command, or its arguments are wrong.</exception>
+    /// <summary>Parses a line such as <c>dcron pause nightly -r 'the disk is full'</c>.</summary>
+    /// <exception cref="OpsRefusedException">The command is unknown, or its arguments are invalid.</exception>
     public (OpsCommand Command, OpsValues Values) Read(string line)
     {
         var words = WordsOf(line);

@@ -5,22 +5,22 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>A group of commands for whoever operates the cluster, as Petabridge.Cmd calls it. Defined once here, whatever client asks.</summary>
+/// <summary>A group of ops commands, defined once for all clients. The term comes from Petabridge.Cmd.</summary>
 public sealed record OpsPalette(string Name, string Description, ImmutableArray<OpsCommand> Commands);
 
-/// <param name="Run">Gives the lines of the answer as they come. Throws <see cref="OpsRefusedException"/> where it cannot be done.</param>
+/// <param name="Run">Streams the output lines. Throws <see cref="OpsRefusedException"/> if the command cannot be executed.</param>
 public sealed record OpsCommand(string Name, string Description, ImmutableArray<OpsArgument> Arguments,
     Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Run)
 {
-    /// <summary>It goes on until the one who asked leaves.</summary>
+    /// <summary>Whether the command runs until the client disconnects.</summary>
     public bool IsEndless { get; init; }
 
-    /// <summary>The most there is, where the command does not say that it needs less.</summary>
+    /// <summary>The required permission. Defaults to the highest.</summary>
     public Right Right { get; private init; } = Right.Administer;
 
     public OpsCommand Needs(Right right) => this with { Right = right };
 
-    /// <summary>A command whose answer comes at once.</summary>
+    /// <summary>Creates a command that returns all of its output at once.</summary>
     public static OpsCommand Of(string name, string description, Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer, params ImmutableArray<OpsArgument> arguments) =>
         new(name, description, arguments, (values, cancel) => OnceAsync(answer(values, cancel)));
 
@@ -30,19 +30,19 @@ public sealed record OpsCommand(string Name, string Description, ImmutableArray<
     }
 }
 
-/// <param name="Switch">Such as <c>-j</c>; the value follows it. Without it, values count by their place.</param>
+/// <param name="Switch">An option such as <c>-j</c>, followed by the value. Values without one are matched by position.</param>
 public sealed record OpsArgument(string Name, string Switch, string Description, bool Required = true);
 
-/// <summary>What a call gives for the arguments of its command.</summary>
+/// <summary>The argument values of one command invocation.</summary>
 public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
 {
-    /// <summary>The value of an argument that is required.</summary>
+    /// <summary>The value of a required argument.</summary>
     public string this[string name] => values[name];
 
-    /// <summary>Null: it was left out.</summary>
+    /// <summary>Returns null if the argument was omitted.</summary>
     public string? Find(string name) => values.GetValueOrDefault(name);
 
-    /// <exception cref="OpsRefusedException">It is no number from 1 to <paramref name="most"/>.</exception>
+    /// <exception cref="OpsRefusedException">The value is not a number from 1 to <paramref name="most"/>.</exception>
     public int Number(string name, int otherwise, int most)
     {
         if (Find(name) is not { } text) return otherwise;
@@ -50,5 +50,5 @@ public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
     }
 }
 
-/// <summary>The command is none, or cannot be carried out now; the message says why, and what to do.</summary>
+/// <summary>An ops command is invalid or cannot be executed. The message gives the cause and the remedy.</summary>
 public sealed class OpsRefusedException(string message) : RefusalException(ProblemKind.OpsRefused, message);

@@ -1,6 +1,6 @@
 namespace Dcron.Api.Ops;
 
-/// <summary>Rows as lines, each column as wide as it must be.</summary>
+/// <summary>Formats rows as a text table with aligned columns.</summary>
 internal static class OpsTable
 {
     public static IEnumerable<string> Lines(string[] headings, IEnumerable<string[]> rows)

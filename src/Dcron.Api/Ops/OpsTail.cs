@@ -3,12 +3,12 @@ using Dcron.Application.Events;
 
 namespace Dcron.Api.Ops;
 
-/// <summary>What comes into a ring, line by line, for as long as somebody listens.</summary>
+/// <summary>Streams new entries of a ring buffer as lines until it is cancelled.</summary>
 internal static class OpsTail
 {
     private const int AtATime = 500;
 
-    /// <param name="say">Null: not for this listener.</param>
+    /// <param name="say">Formats an entry, or returns null to skip it.</param>
     public static async IAsyncEnumerable<string> FollowAsync<T>(NumberedRing<T> ring, long after, Func<T, string?> say, [EnumeratorCancellation] CancellationToken cancel)
         where T : INumbered
     {

@@ -6,12 +6,12 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>Knows a person by a client certificate of the authority that is named for people.</summary>
+/// <summary>Authenticates a user by a client certificate from the CA that is configured for users.</summary>
 internal sealed class CertificateAuthenticator(ClientCertificateSettings settings, OwnSite site, TimeProvider clock) : IAuthenticator
 {
     private static readonly Dictionary<string, string> Attributes = new() { ["2.5.4.3"] = "CN", ["2.5.4.10"] = "O", ["2.5.4.11"] = "OU" };
 
-    /// <summary>The handshake takes any certificate, or none: it is judged with each request, where a refusal can say why.</summary>
+    /// <summary>Makes the TLS handshake accept any client certificate, or none. Validation happens per request, where the error response can give the reason.</summary>
     public static void AskFor(SslServerAuthenticationOptions handshake)
     {
         handshake.ClientCertificateRequired = true;
@@ -48,7 +48,7 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
         if (Chains.Problem(certificate, settings.Authorities.Where(Chains.IsRoot), settings.Authorities, clock.GetUtcNow()) is { } problem) return problem;
         if (settings.Revoked.Contains(ClientCertificateSettings.Serial(certificate.SerialNumber))) return "its certificate is revoked";
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
-        // A node's is good for both uses, also where one authority of a company signs for nodes and people.
+        // Node certificates have both usages. That keeps them out even if one corporate CA signs for nodes and users.
         return uses?[Chains.ClientUse.Value!] is null || uses[Chains.ServerUse.Value!] is not null
             ? "a user certificate must have the extended key usage clientAuth but not serverAuth, which is reserved for nodes"
             : null;

@@ -5,10 +5,10 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>The ways to say who one is besides an API token in a header: a browser's session, OpenID Connect, a JWT, a client certificate.</summary>
+/// <summary>Registers the authentication methods besides API tokens: browser sessions, OpenID Connect, JWTs and client certificates.</summary>
 public static class DcronSignIn
 {
-    /// <param name="cluster">What tells this cluster from another one on the same host.</param>
+    /// <param name="cluster">Distinguishes this cluster from others on the same host.</param>
     public static IServiceCollection AddDcronSignIn(this IServiceCollection services, SignInSettings settings, string cluster)
     {
         services.AddSingleton(settings).AddSingleton<OwnSite>();
@@ -21,7 +21,7 @@ public static class DcronSignIn
             services.AddSingleton<IPostConfigureOptions<OpenIdConnectOptions>, OpenIdConnectPostConfigureOptions>();
         }
 
-        // What is shown on purpose goes before what a browser shows by itself.
+        // Explicit credentials take precedence over those that a browser sends automatically.
         if (settings.Machines is { } machines) services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
         services.AddSingleton<IAuthenticator>(s => s.GetRequiredService<SessionCookie>());
         if (settings.Certificates is not { } certificates) return services;

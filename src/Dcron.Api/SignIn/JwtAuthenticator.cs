@@ -6,12 +6,12 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>Knows a machine by a JWT of the provider, sent as an API token is.</summary>
+/// <summary>Authenticates a machine client by a JWT from the identity provider, sent like an API token.</summary>
 internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provider, TimeProvider clock) : IAuthenticator
 {
     private const int LongestIssuer = 200;
 
-    // By so much the provider's clock may be ahead.
+    // How far the provider's clock may be ahead.
     private static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
 
     private readonly KeyRefreshingTokenHandler handler = new(provider.Discovery);
@@ -26,9 +26,9 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
-        // So begins a JSON object in base64. What else stands there may be meant for a proxy.
+        // "eyJ" starts a Base64-encoded JSON object. Other credentials may be meant for a proxy.
         if (RequestCredentials.Of(http.Request) is not { } text || !text.StartsWith("eyJ", StringComparison.Ordinal)) return null;
-        // It is not the caller's fault, so the answer is "ask again".
+        // A provider outage is not the caller's fault, so report a retryable error.
         if (await provider.ProblemAsync(http.RequestAborted) is { } problem) throw new SchedulerUnavailableException(problem);
         var result = await handler.ValidateTokenAsync(text, rules);
         if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
@@ -69,7 +69,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
             : null;
     }
 
-    // The issuer of a rejected token is the caller's text.
+    // The issuer of a rejected token is untrusted input.
     private static string Printable(string? issuer) => string.Concat((issuer ?? "").Take(LongestIssuer).Select(c => char.IsControl(c) ? '?' : c));
 
     private static DateTimeOffset Utc(DateTime time) => new(time.Ticks, TimeSpan.Zero);

@@ -3,10 +3,10 @@ using System.Text.Json;
 namespace Dcron.Api.SignIn;
 
 /// <summary>Explains why the role claim is absent, where the provider's tokens show the cause.</summary>
-/// <param name="AccessToken">Not validated, and meant for another audience: it is read for the explanation only, never for a role.</param>
+/// <param name="AccessToken">Unvalidated and meant for another audience. It is read only for the explanation, never to assign a role.</param>
 internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFailed = false)
 {
-    /// <returns>A clause with cause and remedy; null: the cause is unknown.</returns>
+    /// <returns>A clause with the cause and the remedy, or null if the cause is unknown.</returns>
     public string? Explain(ClaimSet claims, string claim)
     {
         if (claims.All("_claim_names." + claim).Count > 0)

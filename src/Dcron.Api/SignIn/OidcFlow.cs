@@ -8,15 +8,12 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>What has come of a visit to the provider.</summary>
-/// <param name="To">The page that the person wanted.</param>
-/// <param name="Roles">Who they may be, each with the group that makes it so; none: they are refused.</param>
+/// <summary>The result of an OpenID Connect sign-in.</summary>
+/// <param name="To">The page that the user originally requested.</param>
+/// <param name="Roles">The identities that the user may assume, each with the group that grants it. Empty if access is denied.</param>
 public sealed record OidcAnswer(string? To, IReadOnlyList<(string Group, Caller Caller)> Roles, string? Refusal);
 
-/// <summary>
-/// The code flow with PKCE, by ASP.NET's handler. That is called from two routes and not as a middleware: what comes of it is a session of the
-/// cluster, not a cookie of the framework.
-/// </summary>
+/// <summary>The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware, because the result is a cluster session and not an ASP.NET cookie.</summary>
 public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessions sessions, OwnSite site, TimeProvider clock, ILogger<OidcFlow> log)
     : IConfigureOptions<OpenIdConnectOptions>
 {
@@ -27,8 +24,8 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     private static readonly AuthenticationScheme Scheme = new(Options.DefaultName, null, typeof(OpenIdConnectHandler));
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
-    /// <summary>Sends the browser to the provider; or says why not.</summary>
-    /// <param name="group">Whose role is wanted, of somebody who has several; null: not said.</param>
+    /// <summary>Redirects the browser to the provider. Returns an error message if it cannot.</summary>
+    /// <param name="group">Selects the role of a user who has several. Null if none was selected.</param>
     public async Task<string?> BeginAsync(HttpContext http, string to, string? group)
     {
         if (sessions.SharedKey.IsEmpty) return "This node has not connected to the active scheduler yet. Try again in a moment.";
@@ -37,7 +34,7 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
         return null;
     }
 
-    /// <summary>Takes what the browser brings back.</summary>
+    /// <summary>Handles the callback from the provider.</summary>
     public static async Task<OidcAnswer> FinishAsync(HttpContext http)
     {
         await (await HandlerAsync(http)).HandleRequestAsync();
@@ -49,11 +46,11 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
         (options.ClientId, options.ClientSecret) = (settings.ClientId, settings.ClientSecret.Length > 0 ? settings.ClientSecret : null);
         (options.ConfigurationManager, options.Backchannel, options.TimeProvider) = (provider.Discovery, provider.Http, clock);
         options.TokenHandler = new KeyRefreshingTokenHandler(provider.Discovery);
-        // An answer that is posted would be a request of another site's page, and come without our cookies.
+        // A form_post response would be a cross-site POST, which browsers send without our cookies.
         (options.ResponseType, options.ResponseMode, options.UsePkce) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query, true);
         (options.CallbackPath, options.RemoteAuthenticationTimeout, options.ProtocolValidator.NonceLifetime) = (CallbackPath, Patience, Patience);
         (options.GetClaimsFromUserInfoEndpoint, options.DisableTelemetry) = (true, true);
-        // Else any stranger's request would make this node call the provider.
+        // Otherwise any anonymous request would make this node call the provider.
         options.PushedAuthorizationBehavior = PushedAuthorizationBehavior.Disable;
         options.DataProtectionProvider = new ClusterProtector(() => sessions.SharedKey);
         options.Scope.Clear();
@@ -91,7 +88,7 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     {
         failed.HandleResponse();
         log.LogWarning("Sign-in with {Provider} failed: {Reason}", settings.Title, failed.Failure?.Message.ReplaceLineEndings(" "));
-        // The handler tells of a missing cookie by no type of its own.
+        // The handler has no exception type for a missing correlation cookie.
         var isOurs = failed.Properties is not null && failed.Failure?.Message != "Correlation failed.";
         var why = !isOurs ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
             : failed.Request.Query["error"] == "access_denied" ? $"{settings.Title} denied access. Sign in again, or contact its administrator."

@@ -3,7 +3,7 @@ using Microsoft.IdentityModel.Protocols;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>The provider's addresses and keys. They are fetched when they are first needed, so a node starts while its provider is down.</summary>
+/// <summary>The identity provider's endpoints and keys. They are fetched on first use, so a node can start while the provider is down.</summary>
 public sealed class OidcProvider : IDisposable
 {
     private readonly Uri issuer;
@@ -16,7 +16,7 @@ public sealed class OidcProvider : IDisposable
         Http = new HttpClient(new ConnectionResetHandler(handler)) { Timeout = TimeSpan.FromSeconds(20), MaxResponseContentBufferSize = 1 << 20 };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
         var documents = new HttpDocumentRetriever(Http) { RequireHttps = issuer.Scheme == Uri.UriSchemeHttps };
-        // A key that the provider has withdrawn is not to count any longer.
+        // Stop accepting a key once the provider has withdrawn it.
         Discovery = new OidcDiscovery(issuer, documents, clock, log) { UseLastKnownGoodConfiguration = false };
     }
 
@@ -24,7 +24,7 @@ public sealed class OidcProvider : IDisposable
 
     public OidcDiscovery Discovery { get; }
 
-    /// <summary>Why it cannot be used now; null: it can.</summary>
+    /// <summary>Returns why the provider cannot be used, or null if it can.</summary>
     public async Task<string?> ProblemAsync(CancellationToken cancel)
     {
         try

@@ -4,8 +4,8 @@ using Dcron.Core.Access;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>The token of a browser's session. It counts for reading and for the UI's own requests: a change over the API needs a header.</summary>
-/// <param name="cluster">Part of its name, since cookies know no ports: two clusters on one host would sign each other out.</param>
+/// <summary>Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API needs a header.</summary>
+/// <param name="cluster">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise sign each other out.</param>
 public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts failed, TimeProvider clock) : IAuthenticator
 {
     public const string SignInPath = "/sign-in";
@@ -18,7 +18,7 @@ public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts f
         if (http.Request.Cookies[name] is not { Length: > 0 } text || !CountsFor(http.Request)) return null;
         var proof = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
         if (proof.Caller is not null) return proof;
-        // A session that has ended is no attempt, however many tabs it had.
+        // An ended session does not count as a failed attempt, because many open tabs may still send it.
         if (proof.Refusal == TokenState.Unknown) failed.Note(http);
         Remove(http);
         return null;
@@ -57,5 +57,5 @@ public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts f
     };
 }
 
-/// <summary>Marks the endpoint of a page: a stranger is sent to the sign-in, where a program would be refused.</summary>
+/// <summary>Marks a UI page: an unauthenticated request is redirected to the sign-in page instead of being rejected.</summary>
 public sealed class LeadsToSignIn;

@@ -3,13 +3,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>The ways to say who one is besides an API token. Each is null where it is not set up.</summary>
-/// <param name="Issuer">The provider of OpenID Connect, for people and machines.</param>
+/// <summary>Settings of the authentication methods besides API tokens. Each is null if it is not configured.</summary>
+/// <param name="Issuer">The OpenID Connect provider, for both users and machine clients.</param>
 public sealed record SignInSettings(Uri? Issuer, OidcSettings? People, JwtSettings? Machines, ClientCertificateSettings? Certificates);
 
 /// <summary><c>dcron.auth.oidc</c>.</summary>
-/// <param name="Title">What the sign-in page calls the provider.</param>
-/// <param name="ClientSecret">Empty: the client is a public one.</param>
+/// <param name="Title">The provider's name on the sign-in page.</param>
+/// <param name="ClientSecret">Empty for a public client.</param>
 public sealed record OidcSettings(
     string Title, string ClientId, string ClientSecret, ImmutableArray<string> Scopes, string NameClaim, string RoleClaim, RoleMap Roles);
 
@@ -17,10 +17,10 @@ public sealed record OidcSettings(
 public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string RoleClaim, RoleMap Roles);
 
 /// <summary><c>dcron.auth.certificates</c>.</summary>
-/// <param name="Authorities">Roots, and the intermediate ones below them.</param>
-/// <param name="Revoked">Serial numbers as <see cref="Serial"/> writes them.</param>
+/// <param name="Authorities">Root and intermediate CA certificates.</param>
+/// <param name="Revoked">Serial numbers, normalized by <see cref="Serial"/>.</param>
 public sealed record ClientCertificateSettings(ImmutableArray<X509Certificate2> Authorities, ImmutableHashSet<string> Revoked, RoleMap Roles)
 {
-    /// <summary>One spelling for those of openssl and of browsers.</summary>
+    /// <summary>Normalizes the formats in which OpenSSL and browsers show serial numbers.</summary>
     public static string Serial(string text) => string.Concat(text.Where(c => c is not (':' or ' '))).TrimStart('0').ToUpperInvariant();
 }

@@ -23,7 +23,7 @@ internal static class ChangeResponses
         JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()), impact.Text, impact.IsHarm, impact.Jobs, impact.Runs,
         [.. impact.Named.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]);
 
-    // A step that would be refused is among both the steps and the remarks.
+    // A step that would be rejected appears in both the steps and the remarks, so exclude it.
     private static string[] NamesOf(Proposal proposal)
     {
         var unchanged = proposal.LeftOut.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);

@@ -22,7 +22,7 @@ internal static class ClusterResponses
         Problems = node.Problems.IsEmpty ? null : node.Problems,
     };
 
-    /// <param name="attempts">Newer than the node's last counts. Null: the node has no executor, or does not respond.</param>
+    /// <param name="attempts">More recent than the node's own counts. Null if the node has no executor or does not respond.</param>
     public static NodeWithAttemptsResponse ToResponse(this NodeView node, NodeAttempts? attempts) => attempts is null
         ? new(node.ToResponse(), attempts: null)
         : new(node.ToResponse() with { Armed = attempts.Armed, Running = attempts.Running, Queued = attempts.Queued }, [.. attempts.Items.Select(ToResponse)]);

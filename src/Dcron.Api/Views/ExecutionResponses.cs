@@ -17,14 +17,14 @@ internal static class ExecutionResponses
         Marked = StoredReason.IsMark(execution.Outcome, execution.Reason),
     };
 
-    /// <summary>The shorter form within its job.</summary>
+    /// <summary>The short form that is embedded in a job response.</summary>
     public static OpenExecutionResponse ToOpenResponse(ExecutionView execution)
     {
         var full = execution.ToResponse(withOutput: false);
         return new(full.Id, full.Due, full.Trigger, full.By, full.Forced, full.Environment, full.Arguments, full.Attempts);
     }
 
-    /// <summary>A mark has the same outcome here as in the history.</summary>
+    /// <summary>A due time that was marked as succeeded is reported as Skipped, as in the history.</summary>
     public static LastOutcomeResponse ToResponse(this LastOutcome last) => StoredReason.IsMark(last.Outcome, last.Reason)
         ? new(last.Execution.ToString(), nameof(Outcome.Skipped), last.Reason, last.At) { Marked = true }
         : new(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At);
@@ -38,7 +38,7 @@ internal static class ExecutionResponses
 
     public static string InMilliseconds(this TimeSpan duration) => $"{(long)Math.Round(duration.TotalMilliseconds)}ms";
 
-    /// <exception cref="ArgumentOutOfRangeException">The trigger has no word here.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The trigger has no API name.</exception>
     public static string Word(Trigger trigger) => trigger switch
     {
         Trigger.Schedule => "schedule",

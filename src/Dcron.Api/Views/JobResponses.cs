@@ -10,7 +10,7 @@ namespace Dcron.Api.Views;
 /// <summary>Maps jobs, their pauses and their backfills to responses.</summary>
 internal static class JobResponses
 {
-    /// <param name="accepted">The reply to the command that changed the job; null: it is only shown.</param>
+    /// <param name="accepted">The reply to the command that changed the job, or null for a read.</param>
     public static JobResponse ToResponse(this JobView job, IReadOnlyList<string> warnings, JobReply.Accepted? accepted = null) => new(
         job.Revision, job.CreatedAt, job.UpdatedAt, job.State, job.Fault, job.Pause?.ToResponse(), job.Next,
         [.. job.NextExcluded.Select(excluded => new ExcludedResponse(excluded.Due, excluded.Reason))],
@@ -35,7 +35,7 @@ internal static class JobResponses
             ? time with { Excluded = $"cooldown until {Instants.Text(job.CooldownUntil.Value)}" }
             : time;
 
-    /// <param name="plan">What was found when the backfill was requested; null: it is only shown.</param>
+    /// <param name="plan">The plan from when the backfill was requested, or null for a read.</param>
     public static BackfillResponse ToResponse(this Backfill backfill, BackfillPlan? plan = null) => new(
         backfill.Id, StateOf(backfill), backfill.From, backfill.To, backfill.MaxParallel, backfill.Total, backfill.Left.Length, backfill.Running,
         backfill.Succeeded, backfill.Failed, backfill.Cancelled, backfill.At, backfill.EndedAt, plan?.Executed, plan?.Unknown, plan?.Pending);

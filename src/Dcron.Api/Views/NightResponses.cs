@@ -6,7 +6,7 @@ using Dcron.Core.Night;
 
 namespace Dcron.Api.Views;
 
-/// <summary>Maps the report of a window to its response.</summary>
+/// <summary>Maps the run report to its response.</summary>
 internal static class NightResponses
 {
     public static NightResponse ToResponse(this NightReport report) => new(

@@ -4,15 +4,15 @@ using Dcron.Core.Access;
 
 namespace Dcron.Application.Access;
 
-/// <param name="Required">Every caller has to show who they are.</param>
+/// <param name="Required">Whether callers must authenticate.</param>
 public sealed record AccessSettings(bool Required)
 {
     public static readonly AccessSettings Open = new(Required: false);
 
-    /// <summary><c>/metrics</c> answers anybody.</summary>
+    /// <summary>Whether <c>/metrics</c> allows anonymous access.</summary>
     public bool OpenMetrics { get; init; }
 
-    /// <summary>Who is believed when they say for whom they ask.</summary>
+    /// <summary>Trusted proxies, whose forwarded client addresses are accepted.</summary>
     public ImmutableArray<IPNetwork> Proxies { get; init; } = [];
 
     public Restrictions Restrictions { get; init; } = Restrictions.None;

@@ -4,17 +4,14 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// The hash of an administrator's token, waiting in the data folder of a scheduler node to be taken in: the first token of a cluster, and
-/// the way back when all are lost.
-/// </summary>
+/// <summary>A file in a scheduler node's data directory with the hash of an administrator token to import. It provides a cluster's first token, and recovery when all tokens are lost.</summary>
 public static class AdminTokenFile
 {
     private const string Prefix = "admin-token.";
     private const int IdLength = 12;
 
-    /// <summary>Makes a token and leaves its hash. The text that is returned is the only one there is.</summary>
-    /// <param name="fingerprint">Of the cluster's authority; null: it has none.</param>
+    /// <summary>Creates a token and writes its hash. The return value is the only copy of the token.</summary>
+    /// <param name="fingerprint">The fingerprint of the cluster's CA, or null if it has none.</param>
     public static string Write(string dataDir, string? fingerprint)
     {
         var token = Token.New(TokenFactory.KindOf(TokenUse.Api), fingerprint);
@@ -25,7 +22,7 @@ public static class AdminTokenFile
             file.Flush(flushToDisk: true);
         }
 
-        // A hash is no secret, and root may write what the account of the service has to read.
+        // The hash is not secret, and the service account must be able to read a file that root wrote.
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
         File.Move(draft, PathOf(dataDir, token.Id));
@@ -34,7 +31,7 @@ public static class AdminTokenFile
 
     public static string PathOf(string dataDir, string id) => Path.Combine(dataDir, Prefix + id);
 
-    /// <summary>The ids of those that wait. The file of a job's output, which ends in <c>.log</c>, is never taken for one.</summary>
+    /// <summary>Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never match.</summary>
     public static IReadOnlyList<string> Waiting(string dataDir) =>
     [
         .. Directory.GetFiles(dataDir, Prefix + "*", new EnumerationOptions())
@@ -42,7 +39,7 @@ public static class AdminTokenFile
             .Where(id => id.Length == IdLength && id.All(char.IsAsciiLetterOrDigit)),
     ];
 
-    /// <exception cref="InvalidDataException">It holds no hash.</exception>
+    /// <exception cref="InvalidDataException">The file contains no hash.</exception>
     public static async Task<TokenCommand.Adopt> ReadAsync(string dataDir, string id, CancellationToken cancel) =>
         (await File.ReadAllTextAsync(PathOf(dataDir, id), cancel)).Trim() is { Length: 64 } hash && hash.All(char.IsAsciiHexDigitLower)
             ? new TokenCommand.Adopt(id, hash)

@@ -4,16 +4,16 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Hands each <see cref="AdminTokenFile"/> of a scheduler node to the keeper of tokens, and deletes it when that has it in the journal.</summary>
-/// <param name="keeper">There is none before the actors have started.</param>
+/// <summary>Sends each <see cref="AdminTokenFile"/> on a scheduler node to the token store, and deletes the file once the token is in the journal.</summary>
+/// <param name="keeper">Resolved lazily, because it does not exist until the actors have started.</param>
 public sealed class AdminTokenIntake(string dataDir, Func<ITokenClient> keeper, TimeProvider clock, ILogger<AdminTokenIntake> log) : BackgroundService
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, bool> givenUp = new();
 
-    /// <summary>Does nothing where no file waits for a token of that id.</summary>
-    /// <exception cref="SchedulerUnavailableException">The file waits on.</exception>
+    /// <summary>Does nothing if there is no file for that token id.</summary>
+    /// <exception cref="SchedulerUnavailableException">The file is kept for the next attempt.</exception>
     public async Task TakeInAsync(string id, CancellationToken cancel)
     {
         var path = AdminTokenFile.PathOf(dataDir, id);
@@ -25,7 +25,7 @@ public sealed class AdminTokenIntake(string dataDir, Func<ITokenClient> keeper, 
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            // Where it is gone, another request has taken it in.
+            // If the file is gone, a concurrent request has imported it.
             if (File.Exists(path) && givenUp.TryAdd(id, true))
                 log.LogWarning("Cannot import and delete {Path}: {Reason} Delete the file and run 'dcrond admin-token' again", path, e.Message);
         }

@@ -8,7 +8,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 
-/// <summary>One request, or one open page, and who it is of. Every right is asked for here. Until somebody has entered it, it has none.</summary>
+/// <summary>The caller of one request or open UI page. All permission checks go through it. With authentication enabled, it grants nothing until <see cref="Enter"/> is called.</summary>
 public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, TimeProvider clock, IAccessObserver? observer = null) : IDisposable
 {
     public const string NoCaller =
@@ -20,16 +20,15 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
     private SignInWatch? watch;
     private bool disposed;
 
-    /// <summary>Null: not known.</summary>
+    /// <summary>Null if the caller is not authenticated.</summary>
     public Caller? Caller { get; private set; } = settings.Required ? null : Caller.Anybody;
 
-    /// <summary>The caller's address.</summary>
     public string From { get; private set; } = "";
 
-    /// <summary><c>api</c>, <c>dkron</c>, <c>ops</c> or <c>ui</c>.</summary>
+    /// <summary>The interface that the caller uses: <c>api</c>, <c>dkron</c>, <c>ops</c> or <c>ui</c>.</summary>
     public string Door { get; private set; } = "";
 
-    /// <summary>Cancelled when what the caller has shown is revoked or expires: whatever outlives a request ends with it.</summary>
+    /// <summary>Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a request.</summary>
     public CancellationToken Ended
     {
         get
@@ -50,8 +49,8 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
 
     public bool May(Right right) => Caller?.May(right) == true && !HasEnded();
 
-    /// <param name="asked">What is told of if it is refused; null: the right alone.</param>
-    /// <exception cref="RefusalException">The caller does not have it, or what they have shown counts no longer.</exception>
+    /// <param name="asked">The change to audit if access is denied. If null, only the permission is recorded.</param>
+    /// <exception cref="RefusalException">The caller lacks the permission, or the credentials are no longer valid.</exception>
     public Caller Demand(Right right, Change? asked = null)
     {
         if (Caller is not { } caller) throw Deny(NoCaller, ProblemKind.Unauthenticated);
@@ -62,7 +61,7 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         RefusalException Deny(string why, ProblemKind kind) => Refuse(asked ?? new Change("request", $"right/{right}"), why, kind);
     }
 
-    /// <summary>The one way by which a caller changes anything.</summary>
+    /// <summary>Authorizes, audits and runs a change. Every change by a caller must go through this method.</summary>
     /// <inheritdoc cref="Demand"/>
     public async Task<T> ChangeAsync<T>(Right right, Change asked, Func<Task<T>> act, CancellationToken cancel)
     {
@@ -70,14 +69,14 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         return await (observer is null ? act() : observer.ChangeAsync(this, asked, act, cancel));
     }
 
-    /// <summary>Tells of a refusal, and gives what is to be thrown for it.</summary>
+    /// <summary>Audits a denial and returns the exception to throw.</summary>
     public RefusalException Refuse(Change asked, string why, ProblemKind? kind = null)
     {
         observer?.Refused(this, asked.Action, asked.Thing, why);
         return new RefusalException(kind ?? ProblemKind.Forbidden, why);
     }
 
-    /// <summary>Who has paused, run or drained: the caller's name, before whatever they call themselves.</summary>
+    /// <summary>The author to record for a pause, run or drain: the authenticated name, then any name that the request supplied.</summary>
     public string By(string said)
     {
         if (Caller is not { Kind: not CallerKind.Anonymous, Name: var name }) return said;
@@ -85,8 +84,8 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         return Excerpt.Within(said.Length == 0 || said == name || said == who ? who : $"{who} ({said})", OperatorNote.LongestBy);
     }
 
-    /// <summary>The note as it is stored, with the caller's name.</summary>
-    /// <exception cref="RefusalException">It is invalid.</exception>
+    /// <summary>Returns the note with the caller's name added.</summary>
+    /// <exception cref="RefusalException">The note is invalid.</exception>
     public OperatorNote Sign(OperatorNote note)
     {
         var signed = note with { By = By(note.By) };

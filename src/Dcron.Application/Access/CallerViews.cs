@@ -7,15 +7,15 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 
-/// <summary>The cluster as all callers see it who have the same labels, and may see values or not. It asks nobody who they are, and changes nothing.</summary>
-/// <param name="Client">That of a viewer.</param>
+/// <summary>A read-only view of the cluster for callers with the same labels and the same access to masked values. It performs no authentication.</summary>
+/// <param name="Client">A client with the viewer role.</param>
 public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner Warner);
 
-/// <summary>Keeps one <see cref="CallerView"/> for all who see the same, so that what is filtered or gathered for one serves all.</summary>
+/// <summary>Shares one <see cref="CallerView"/> among callers with the same visibility, so that filtering and aggregation are done once.</summary>
 public sealed class CallerViews(
     [FromKeyedServices(Unguarded.Key)] IDcronClient client, [FromKeyedServices(Unguarded.Key)] IJobProjection jobs, TokenCopy tokens, TimeProvider clock)
 {
-    // Anybody can make tokens with ever new labels.
+    // Bounded, because any user can create tokens with new label sets.
     private const int MaxKept = 256;
 
     private readonly ConcurrentDictionary<(string Labels, bool Values), CallerView> known = new();

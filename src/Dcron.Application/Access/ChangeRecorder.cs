@@ -6,9 +6,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Records one caller's commands for undo, and decides which of them form one change. On an open page each command is a change of its own.
-/// </summary>
+/// <summary>Records one caller's commands for undo, and groups them into changes. In the UI, each command is a separate change.</summary>
 public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
 {
     private const int IdLength = 10;
@@ -17,11 +15,11 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
     private ChangeHeader? bulkChange;
     private int steps;
 
-    /// <summary>The number of steps that it has recorded.</summary>
+    /// <summary>The number of recorded steps.</summary>
     public int Steps => Volatile.Read(ref steps);
 
     /// <summary>Makes all commands of this request one change.</summary>
-    /// <param name="key">Requests of one caller with the same key are one change. Null or empty: the request stands alone.</param>
+    /// <param name="key">Requests by one caller with the same key form one change. If null or empty, the request is a change by itself.</param>
     public void GroupBy(string? key) => groupKey = string.IsNullOrEmpty(key) ? NewId() : key;
 
     internal static string NewId() => RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
@@ -33,11 +31,8 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
 
     internal ChangeRecorder For(ChangeHeader header) => new(log, access) { bulkChange = header };
 
-    /// <summary>
-    /// Stores the expected steps while the command is under way, so that the usual case costs one write and no second wait. They stay if the
-    /// answer is lost: the command may have been applied, and reverting a step that was not does nothing.
-    /// </summary>
-    /// <param name="actual">Gives the steps that the answer proves.</param>
+    /// <summary>Stores the expected steps while the command runs, so the usual case needs one write and no extra wait. If the reply is lost, they are kept: the command may have been applied, and undoing a step that was not applied does nothing.</summary>
+    /// <param name="actual">Returns the steps that the reply confirms.</param>
     internal async Task<T> RecordAsync<T>(IReadOnlyList<RecordedStep> expected, Func<Task<T>> send, Func<T, IReadOnlyList<RecordedStep>> actual)
     {
         var header = bulkChange is null ? NewHeader(IdOf(access.Caller!), access, by: "", title: "") : bulkChange with { At = access.Now };
