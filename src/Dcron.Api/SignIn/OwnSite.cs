@@ -15,10 +15,13 @@ public sealed class OwnSite(ApiSettings settings)
     public string Address(HttpRequest request) => settings.PublicUrl?.AbsoluteUri.TrimEnd('/') ?? $"{request.Scheme}://{request.Host}{request.PathBase}";
 
     /// <summary>Browsers send <c>Origin</c> with every POST and WebSocket request, and pages cannot forge it.</summary>
-    public bool HasMade(HttpRequest request) =>
-        request.Headers.Origin is [{ } origin]
-        && (guard.IsPublic(origin)
-            || (BrowserGuard.SameHost(origin, request.Host) && (!request.IsHttps || origin.StartsWith("https:", StringComparison.Ordinal))));
+    public bool HasMade(HttpRequest request)
+    {
+        if (request.Headers.Origin is not [{ } origin]) return false;
+        if (guard.IsPublic(origin)) return true;
+        var isDowngrade = request.IsHttps && !origin.StartsWith("https:", StringComparison.Ordinal);
+        return BrowserGuard.SameHost(origin, request.Host) && !isDowngrade;
+    }
 
     public bool IsForeign(HttpRequest request) => request.Headers.Origin.Count > 0 && !HasMade(request);
 

@@ -32,19 +32,22 @@ internal static class ClusterResponses
     public static NodeGroupResponse ToResponse(this NodeGroup group) =>
         new(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
 
-    public static ClusterResponse ToResponse(this ClusterView cluster, IEnumerable<MembersSeen> seen, IReadOnlyList<AwaitedNode> awaited) => new(
-        new ClusterScheduler(cluster.SchedulerNode, cluster.SchedulerAddress, cluster.Term, cluster.Since),
-        [.. cluster.Members.Select(node => node.ToResponse())],
-        cluster.Partitions,
-        [.. cluster.Pauses.Select(rule => rule.ToResponse())],
-        cluster.Stalls?.Select(stall => new ClusterStall(stall.Node, stall.Cause, stall.Since, stall.Detail, stall.Jobs.Names(), stall.Remedy)).ToList(),
-        [.. cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.Since))],
-        [.. cluster.Journals.Select(journal => new ClusterJournal(journal.Id, journal.SequenceNr, journal.Snapshot, journal.LastWrite?.InMilliseconds()))],
-        [.. seen.Select(view => new ClusterObserver(view.By, view.Members))],
-        cluster.List is { } list ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)]) : null)
+    public static ClusterResponse ToResponse(this ClusterView cluster, IEnumerable<MembersSeen> seen, IReadOnlyList<AwaitedNode> awaited)
     {
-        Awaited = awaited.Count == 0 ? null : [.. awaited.Select(node => new ClusterAwaitedNode(node.Name, node.Until, node.Attempts))],
-    };
+        var scheduler = new ClusterScheduler(cluster.SchedulerNode, cluster.SchedulerAddress, cluster.Term, cluster.Since);
+        var members = cluster.Members.Select(node => node.ToResponse());
+        var pauses = cluster.Pauses.Select(rule => rule.ToResponse());
+        var stalls = cluster.Stalls?.Select(stall => new ClusterStall(stall.Node, stall.Cause, stall.Since, stall.Detail, stall.Jobs.Names(), stall.Remedy));
+        var terms = cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.Since));
+        var journals = cluster.Journals.Select(journal => new ClusterJournal(journal.Id, journal.SequenceNr, journal.Snapshot, journal.LastWrite?.InMilliseconds()));
+        var observers = seen.Select(view => new ClusterObserver(view.By, view.Members));
+        return new(
+            scheduler, [.. members], cluster.Partitions, [.. pauses], stalls?.ToList(), [.. terms], [.. journals], [.. observers],
+            cluster.List is { } list ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)]) : null)
+        {
+            Awaited = awaited.Count == 0 ? null : [.. awaited.Select(node => new ClusterAwaitedNode(node.Name, node.Until, node.Attempts))],
+        };
+    }
 
     private static ClusterMembershipChange ToResponse(ListChange change) =>
         new(change.Number, change.At, ListChange.TextOf(change.Kind), [.. change.Nodes.Select(node => node.Name)], change.By, change.Why);

@@ -54,6 +54,10 @@ internal static class JobResponses
     private static JoinResponse ToResponse(WaitingJoin join) =>
         new(join.Due, join.Suffix, join.Ends.ToDictionary(end => end.Parent.Value, end => end.Outcome.ToString()), join.Missing.Names());
 
-    private static string StateOf(Backfill backfill) =>
-        backfill.EndedAt is null ? (backfill.Cancelled > 0 ? "ending" : "running") : backfill.Cancelled > 0 ? "cancelled" : "done";
+    private static string StateOf(Backfill backfill)
+    {
+        var isCancelled = backfill.Cancelled > 0;
+        if (backfill.EndedAt is null) return isCancelled ? "ending" : "running";
+        return isCancelled ? "cancelled" : "done";
+    }
 }
