@@ -16,11 +16,11 @@ using Npgsql;
 
 namespace Dcron.Storage;
 
-/// <summary>Opens the stores once before the node starts, so that one that cannot be opened is said in one sentence and not by a journal that retries.</summary>
+/// <summary>Opens the stores before the node starts, so that a failure gives one clear error instead of journal retries.</summary>
 public static class StoreCheck
 {
-    /// <returns>What is to be mended one day, though the node can start.</returns>
-    /// <exception cref="StartException">The data folder or a database cannot be used.</exception>
+    /// <returns>Warnings that do not prevent the start.</returns>
+    /// <exception cref="StartException">The data directory or a database is unusable.</exception>
     public static async Task<IReadOnlyCollection<string>> RunAsync(StorageOptions config, CancellationToken cancel)
     {
         if (!config.IsScheduler) return [];
@@ -35,14 +35,14 @@ public static class StoreCheck
     {
         var warnings = new HashSet<string>(StringComparer.Ordinal);
         if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true }) CreateFolder(config.DataDir);
-        // One that the node runs itself has been waited for, and is mended only while the node lives.
+        // Skip a managed etcd: startup has already waited for it, and it can be repaired only while the node runs.
         if (config.Etcd is { Managed: null } etcd) await AskAsync(etcd, cancel);
         if (config.Journal is { } journal && await OpenAsync(journal, "journal", cancel) is { } ofJournal) warnings.Add(ofJournal);
         if (config.History is { } history && await OpenAsync(history, "history", cancel) is { } ofHistory) warnings.Add(ofHistory);
         return warnings;
     }
 
-    /// <summary>Says of a failed start that it was the data folder's; null: it was something else.</summary>
+    /// <summary>Converts a startup failure caused by the data directory into a store error. Null for other causes.</summary>
     public static StartException? Explain(Exception fault)
     {
         for (var cause = fault; cause is not null; cause = cause.InnerException)
@@ -83,7 +83,7 @@ public static class StoreCheck
         }
     }
 
-    // Jobs do not depend on their history, so a damaged one is a warning. Its writer then reports it for as long as it lasts.
+    // Jobs do not depend on the history, so corruption is only a warning. The history writer keeps reporting it.
     private static async Task<string?> PrepareHistoryAsync(StorageOptions config, CancellationToken cancel)
     {
         var history = HistoryStore.Of(config);
@@ -103,7 +103,7 @@ public static class StoreCheck
         }
     }
 
-    // A member that is away is no reason not to start: the others serve.
+    // An unreachable member does not prevent the start, as long as the others serve requests.
     private static async Task AskAsync(EtcdStore etcd, CancellationToken cancel)
     {
         await UntilItServesAsync(etcd.Settings, cancel);
@@ -112,7 +112,7 @@ public static class StoreCheck
             throw new StartException(NodeExitCode.Store, $"The {(etcd.HasJournal ? "journal" : "history")} in etcd cannot be used. {health.Description}");
     }
 
-    // Members that start together with this node elect a leader first. A call waits for that as long as its deadline lets it; a health check does not.
+    // Members that start with this node must elect a leader first. A request waits for that until its deadline, but a health check does not.
     private static async Task UntilItServesAsync(EtcdSettings settings, CancellationToken cancel)
     {
         using var connection = new EtcdConnection(settings, TimeProvider.System);
@@ -122,7 +122,7 @@ public static class StoreCheck
         }
         catch (EtcdException)
         {
-            // The health check says it, and all else that is wrong.
+            // The health check that follows reports this and any other problem.
         }
     }
 
@@ -155,7 +155,7 @@ public static class StoreCheck
         }
         catch (SqliteException e) when (SqliteHistory.IsDamage(e))
         {
-            // PrepareHistoryAsync reports the history.
+            // PrepareHistoryAsync reports a corrupt history.
             if (what == "history") return null;
             throw new StartException(NodeExitCode.Store,
                 $"The journal cannot be opened: {FileOf(store)} is corrupt. Stop the node, and move that file away with its -wal and -shm files. "
@@ -167,7 +167,7 @@ public static class StoreCheck
                 $"The {what} cannot be opened: {FileOf(store)} is not writable. Check that its file system is mounted read-write, "
                 + $"and that user '{Environment.UserName}' owns the file and its directory. {e.Message}", e);
         }
-        // SQLite calls it an I/O error when the index of its log finds no room.
+        // SQLite reports an I/O error when the disk has no space for the WAL index.
         catch (SqliteException e) when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
         {
             throw new StartException(NodeExitCode.Store,
@@ -182,21 +182,19 @@ public static class StoreCheck
 
     private static string FileOf(SqlStore store) => new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
 
-    // Write-ahead logging is a property of the file and stays. How far a commit is synced is one of each connection: FULL is what
-    // SQLite opens with, and a power cut then loses no commit. A build of SQLite that opens with less is refused.
+    // WAL mode persists in the file, but synchronous is set per connection. Its default, FULL, loses no commit in a power failure. A SQLite build with a weaker default is rejected.
     private static async Task PrepareSqliteAsync(DbConnection connection, CancellationToken cancel)
     {
         var mode = await AskAsync(connection, "PRAGMA journal_mode=WAL", cancel);
         if (mode != "wal") throw new IOException($"write-ahead logging could not be enabled (journal_mode is {mode})");
         var synchronous = await AskAsync(connection, "PRAGMA synchronous", cancel);
         if (synchronous is not ("2" or "3")) throw new IOException($"it opens with synchronous={synchronous}; expected 2 (FULL)");
-        // Takes the write lock and gives it back: a read-only file or folder is found out here.
+        // Take and release the write lock to detect a read-only file or directory.
         await AskAsync(connection, "BEGIN IMMEDIATE", cancel);
         await AskAsync(connection, "ROLLBACK", cancel);
     }
 
-    // SQL_ASCII keeps whatever bytes it is given. Every other encoding but UTF8 refuses some of what jobs write. A new store is not begun
-    // there; one that is in use goes on, without the output that has no room.
+    // Only UTF8 and SQL_ASCII, which stores any bytes, can hold all job output. A new store with another encoding is rejected. An existing one continues with a warning, and loses the output that it cannot encode.
     private static async Task<string?> CheckEncodingAsync(DbConnection connection, CancellationToken cancel)
     {
         var encoding = await AskAsync(connection, "SHOW server_encoding", cancel);

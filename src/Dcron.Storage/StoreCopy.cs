@@ -12,10 +12,7 @@ using Serilog.Core;
 
 namespace Dcron.Storage;
 
-/// <summary>
-/// Moves a stopped node from the SQLite files of its data folder to the store that its settings name. The move counts from the moment when it is noted
-/// beside those files: until then the node can start on SQLite alone, and after it on the new store alone.
-/// </summary>
+/// <summary>Migrates a stopped node from SQLite to its configured store. The marker file next to the SQLite files is the commit point: before it is written the node can start only on SQLite, and afterwards only on the new store.</summary>
 public sealed class StoreCopy(StorageOptions config, TextWriter output)
 {
     private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(1);
@@ -24,7 +21,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
 
     private string Source => $"{config.DataDir} of node {config.Name}";
 
-    /// <exception cref="StartException">It has not moved; the message says what to do.</exception>
+    /// <exception cref="StartException">The migration failed. The message gives the remedy.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
         CheckCall();
@@ -121,7 +118,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             await target.MarkAsync(Source, cancel);
             if (await target.ReadMarkAsync(cancel) is var mark && mark != Source)
                 throw Refused($"{target.Where} contains an incomplete copy of {mark}. {target.HowToEmpty}.");
-            // The node may have run since, so nothing of an earlier copy can stay.
+            // The node may have run since an earlier copy, so discard all of that copy's data.
             await target.ClearAsync(cancel);
         }
     }

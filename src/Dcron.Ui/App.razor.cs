@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui;
 
-/// <summary>The document around the pages.</summary>
+/// <summary>The root HTML document of the web UI.</summary>
 public sealed partial class App
 {
     private Viewer viewer = Viewer.Unknown;

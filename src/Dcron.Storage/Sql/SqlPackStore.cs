@@ -5,7 +5,7 @@ using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Packs as rows of <c>dcron_packs</c>, and the horizon as the one row of <c>dcron_horizon</c>.</summary>
+/// <summary>Stores packs as rows of <c>dcron_packs</c>, and the horizon (the latest packed due time) in <c>dcron_horizon</c>.</summary>
 internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit = null) : IPackStore
 {
     private const int FirstPage = 4;
@@ -23,13 +23,13 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         ORDER BY last_due DESC, id DESC LIMIT @most
         """;
 
-    // Nothing is known after a start.
+    // Starts at the limit to force a measurement after startup.
     private long unmeasured = limit?.Bytes ?? 0;
     private long? excess;
 
     public HistoryLimit? Limit => limit;
 
-    /// <summary>As they were measured last, and no more than they may be.</summary>
+    /// <summary>The last measured size of the packs, capped at their share of the limit.</summary>
     public long Bytes { get; private set; }
 
     public async Task<long?> HorizonAsync(CancellationToken cancel) =>

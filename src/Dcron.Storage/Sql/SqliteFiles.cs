@@ -3,7 +3,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Makes a database private and its commits durable.</summary>
+/// <summary>Restricts a SQLite database's file permissions and makes its commits durable.</summary>
 internal static unsafe partial class SqliteFiles
 {
     private const string Library = "e_sqlite3";
@@ -11,10 +11,9 @@ internal static unsafe partial class SqliteFiles
     /// <summary>Call it before the file is opened.</summary>
     public static void Prepare(string file)
     {
-        // SQLite gives its log the permissions of the database.
+        // SQLite gives the write-ahead log the same permissions as the database.
         PrivateFile.CreateIfMissing(file);
-        // On macOS, fsync leaves data in the drive's cache; other systems ignore fullfsync. It is a setting of each connection, and
-        // Akka.Persistence.Sql opens its own, so SQLite applies it to all.
+        // On macOS, fsync leaves data in the drive's cache. Other systems ignore fullfsync. It is a per-connection setting and Akka.Persistence.Sql opens its own connections, so an auto-extension applies it to all.
         if (sqlite3_auto_extension(&OnOpen) != SQLitePCL.raw.SQLITE_OK) throw new IOException("SQLite could not enable fullfsync");
     }
 

@@ -6,17 +6,17 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>The SQLite files of a data folder as something that may move: who has them open, and whether they have moved.</summary>
+/// <summary>Tracks whether the SQLite files of a data directory are in use, were migrated to another store, or were lost.</summary>
 public sealed class SqliteFolder(string dataDir)
 {
     private const int Busy = 5;
 
     public string Journal { get; } = Path.Combine(dataDir, "journal.db");
 
-    /// <summary>Says where they went.</summary>
+    /// <summary>A marker file that names the store to which the data was migrated.</summary>
     public string Moved { get; } = Path.Combine(dataDir, "journal.db.moved");
 
-    /// <summary>Exists until a user confirms that the loss of the journal was dealt with.</summary>
+    /// <summary>A marker file for a lost journal. The user deletes it after restoring the jobs.</summary>
     private string Lost { get; } = Path.Combine(dataDir, "journal.db.lost");
 
     // When a running node opens a further connection to a deleted journal, SQLite creates an empty file.
@@ -24,12 +24,12 @@ public sealed class SqliteFolder(string dataDir)
 
     public string? MovedTo => File.Exists(Moved) && File.Exists(Journal) ? File.ReadAllText(Moved).Trim() : null;
 
-    /// <summary>Null: there is nothing that a node on another store would leave behind.</summary>
+    /// <summary>A warning about SQLite jobs that were not migrated, or null if there is no such journal.</summary>
     public string? LeftBehind => File.Exists(Journal) && MovedTo is null
         ? $"{Journal} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
         : null;
 
-    /// <exception cref="StartException">The node would start without its jobs, or with jobs that run elsewhere now.</exception>
+    /// <exception cref="StartException">The node would start without its jobs, or with jobs that were migrated to another store.</exception>
     public static void CheckStart(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
@@ -41,7 +41,7 @@ public sealed class SqliteFolder(string dataDir)
             + $"the copy. To roll back and lose all changes since the copy, delete {folder.Moved}.");
     }
 
-    /// <summary>Call it before the journal is created. A history without a journal is the only trace of the jobs that the node had.</summary>
+    /// <summary>Call before the journal is created. A history without a journal is the only evidence that the node had jobs.</summary>
     public static void NoteLoss(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
@@ -49,19 +49,19 @@ public sealed class SqliteFolder(string dataDir)
         PrivateFile.CreateIfMissing(folder.Lost);
     }
 
-    /// <summary>For as long as a node runs: a connection that stays open, by which a copy knows of it. Null: it is not on these files.</summary>
+    /// <summary>Keeps a connection open while the node runs, so that a store copy can detect it. Null if the node does not use SQLite.</summary>
     public static IDisposable? Hold(StorageOptions config) =>
         IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal) ? folder.Open("PRAGMA schema_version") : null;
 
-    /// <summary>A node keeps writing to a deleted journal, so only this can warn before a restart loses the jobs. Null: it is not on these files.</summary>
+    /// <summary>A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs. Null if the node does not use SQLite.</summary>
     public static StoreHealth? HealthOf(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
         return IsUsedBy(config) && File.Exists(folder.Journal) ? new StoreHealth(folder.FindLoss) : null;
     }
 
-    /// <summary>The journal, which no node can open until this is closed.</summary>
-    /// <exception cref="StartException">A node has it.</exception>
+    /// <summary>Opens the journal exclusively, which locks out any node until the connection is closed.</summary>
+    /// <exception cref="StartException">The journal is in use.</exception>
     public SqliteConnection OpenAlone()
     {
         try
@@ -77,7 +77,7 @@ public sealed class SqliteFolder(string dataDir)
     }
 
     /// <summary>Renames the history, so that the next start creates an empty one.</summary>
-    /// <returns>Its new path.</returns>
+    /// <returns>The new path of the old history.</returns>
     /// <exception cref="StartException">There is no such file, or the node is running.</exception>
     public static string SetHistoryAside(StorageOptions config, DateTimeOffset now)
     {
@@ -86,7 +86,7 @@ public sealed class SqliteFolder(string dataDir)
             throw new StartException(NodeExitCode.Store, $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set.");
         using var journal = folder.TryOpenAlone();
         var target = $"{file}.{now.UtcDateTime:yyyyMMdd'T'HHmmss}";
-        // The database goes last: its log must never be left beside a new one.
+        // Move the database last, so that its write-ahead log is never left next to a new database.
         foreach (var suffix in ((string[])["-wal", "-shm", ""]).Where(suffix => File.Exists(file + suffix))) File.Move(file + suffix, target + suffix);
         return target;
     }
@@ -106,7 +106,7 @@ public sealed class SqliteFolder(string dataDir)
         StoreStatus Warning(string what, string remedy) => new($"{Journal} {what}", IsHealthy: false, IsCritical: false, remedy);
     }
 
-    // No node runs on a journal that is missing or damaged.
+    // A missing or corrupt journal needs no lock, because no node can run on it.
     private SqliteConnection? TryOpenAlone()
     {
         try
@@ -126,7 +126,7 @@ public sealed class SqliteFolder(string dataDir)
         try
         {
             connection.Open();
-            // One by one: of several in one command, those behind the first answer fail unheard.
+            // Run them separately: in a batch, errors after the first result set are silently ignored.
             foreach (var statement in first)
             {
                 using var command = new SqliteCommand(statement, connection);

@@ -7,16 +7,12 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// The history in an SQLite file of its own, beside the journal's, since SQLite has one writer a file. A write that returned is on the
-/// disk (WAL, <c>synchronous=FULL</c>): executors forget what the history has acknowledged.
-/// </summary>
+/// <summary>The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes are durable on return (WAL, <c>synchronous=FULL</c>), because executors discard what the history has acknowledged.</summary>
 internal sealed class SqliteHistory : HistoryDatabase
 {
     public const string FileName = "history.db";
 
-    // All of the connection; journal_mode, which is the file's, is set once. Checkpoints are rarer than the default (16 MB of log), since
-    // each of them waits for the disk.
+    // Per-connection settings. journal_mode belongs to the file and is set once. Checkpoints run only every 16 MB of log, because each one waits for the disk.
     private const string OnOpen = "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
 
     private static readonly IDataProvider Provider = SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft);
@@ -26,14 +22,14 @@ internal sealed class SqliteHistory : HistoryDatabase
     private readonly SemaphoreSlim writer = new(1);
     private volatile bool isWal;
 
-    /// <param name="dataDir">An existing folder.</param>
+    /// <param name="dataDir">An existing directory.</param>
     public SqliteHistory(string dataDir)
     {
         file = Path.GetFullPath(Path.Combine(dataDir, FileName));
         connectionString = new SqliteConnectionStringBuilder { DataSource = file, Pooling = true, DefaultTimeout = 30 }.ToString();
     }
 
-    /// <summary>SQLITE_CORRUPT or SQLITE_NOTADB, of any SQLite file: neither waiting nor a restart helps.</summary>
+    /// <summary>True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart helps.</summary>
     public static bool IsDamage(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
 
     public override string Where => file;
@@ -75,7 +71,7 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
-    // Writing and trimming take turns here: whoever finds the file locked sleeps for 150 ms, and may find it locked again.
+    // Serializes writes and trimming in process. A connection that finds the file locked sleeps for 150 ms, and may find it locked again.
     public override async Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel)
     {
         await writer.WaitAsync(cancel);
@@ -154,7 +150,7 @@ internal sealed class SqliteHistory : HistoryDatabase
         _ => $"failed: {fault.Message}",
     };
 
-    // One statement prepared once and run per row costs less here than statements of many rows: SQLite is in this process.
+    // SQLite runs in process, so one prepared statement per row is faster than multi-row statements.
     private static Task UpsertAsync<T>(
         DbTransaction transaction, string table, string columns, string onConflict, IReadOnlyList<T> rows, Func<SqliteStatement, T, SqliteStatement> bind,
         CancellationToken cancel)

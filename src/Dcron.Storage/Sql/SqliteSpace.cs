@@ -5,16 +5,16 @@ namespace Dcron.Storage.Sql;
 /// <summary>Returns the pages of deleted history to the file system, which SQLite otherwise keeps for later rows.</summary>
 internal static class SqliteSpace
 {
-    // Less is soon used again.
+    // Less free space is not worth reclaiming, because it is soon reused.
     private const long LeastFree = 8L << 20;
 
-    // Writes wait meanwhile, and the pages that a step moves pass through the write-ahead log.
+    // Each step blocks writes, and the pages that it moves pass through the write-ahead log.
     private const long MaxPerStep = 16L << 20, MaxRewritten = 256L << 20;
 
     private const long Incremental = 2;
 
-    /// <summary>Takes one step, outside any transaction. Returns whether another is needed.</summary>
-    /// <param name="isFirst">Only the first step asks whether the space is worth it, so that the last one leaves no remainder.</param>
+    /// <summary>Runs one vacuum step outside any transaction. Returns whether another step is needed.</summary>
+    /// <param name="isFirst">Only the first step checks the minimum free space, so that later steps reclaim all of it.</param>
     public static async Task<bool> ReclaimAsync(DbConnection connection, bool isFirst, CancellationToken cancel)
     {
         var pageSize = await RunAsync("PRAGMA page_size");
@@ -23,7 +23,7 @@ internal static class SqliteSpace
 
         var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;
 
-        // A file of an earlier release gets that mode only by being rewritten.
+        // A file from an earlier release needs a full VACUUM to enable incremental mode.
         if (!isIncremental && size - free > MaxRewritten) return false;
 
         await RunAsync(isIncremental ? $"PRAGMA incremental_vacuum({MaxPerStep / pageSize})" : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM");
@@ -43,7 +43,7 @@ internal static class SqliteSpace
         }
     }
 
-    /// <summary>Empty: the disk has room.</summary>
+    /// <summary>Empty if the disk has enough free space.</summary>
     public static string Warning(string file, long free, long total) => free < Math.Min(total / 10, 1L << 30)
         ? $"The disk of {file} has only {free >> 20} MiB free. Free up space, or lower history.keep or the output of jobs"
         : "";

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>Text as a database takes it. Jobs write whatever they like: PostgreSQL refuses U+0000, and neither database half a surrogate pair.</summary>
+/// <summary>Makes job output storable. PostgreSQL rejects U+0000, and both databases reject unpaired surrogates.</summary>
 internal static class StoredText
 {
-    /// <summary>The text, with U+2400 (the picture of a null) for each U+0000 and U+FFFD for each half of a pair.</summary>
+    /// <summary>Replaces U+0000 with U+2400 (the symbol for null), and unpaired surrogates with U+FFFD.</summary>
     public static string Of(string text)
     {
         if (text.AsSpan().IndexOfAnyInRange('\uD800', '\uDFFF') < 0) return text.Replace('\0', '\u2400');

@@ -6,13 +6,13 @@ using Microsoft.AspNetCore.Components.Server.Circuits;
 
 namespace Dcron.Ui.Access;
 
-/// <summary>Binds a circuit, before anything of it is drawn, to the caller of the connection that has opened it.</summary>
+/// <summary>Binds a Blazor circuit, before its first render, to the caller whose connection opened it.</summary>
 internal sealed class CircuitCaller(CallerContext access, AuthenticationStateProvider connection) : CircuitHandler
 {
-    /// <summary>Called when a lost connection comes back with another sign-in: the page has to begin anew.</summary>
+    /// <summary>Invoked when the circuit reconnects with a different identity. The page must then reload.</summary>
     public Action? Replaced { get; set; }
 
-    /// <summary>A circuit has services of its own, and of a request it is given the user alone.</summary>
+    /// <summary>Middleware that stores the caller in <c>HttpContext.User</c>, the only part of a request that reaches a circuit's service scope.</summary>
     public static Task CarryAsync(HttpContext http, RequestDelegate next)
     {
         if (http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
@@ -24,7 +24,7 @@ internal sealed class CircuitCaller(CallerContext access, AuthenticationStatePro
     public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
         if (await CarriedAsync() is { } carried) access.Enter(carried.Caller, carried.From, "ui");
-        // OnConnectionUpAsync is too early: Blazor tells who the new connection is of only after it.
+        // OnConnectionUpAsync is too early, because Blazor updates the authentication state only afterwards.
         connection.AuthenticationStateChanged += state => _ = CompareAsync();
     }
 

@@ -3,17 +3,17 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Ui.Access;
 
-/// <summary>Something that a page asks of the cluster: whether it is under way, and why it was refused.</summary>
+/// <summary>Tracks a page's request to the cluster: whether it is in progress, and why it failed.</summary>
 internal sealed class PendingRequest
 {
     public bool IsBusy { get; private set; }
 
-    /// <summary>Of the last time; null: it was done.</summary>
+    /// <summary>The last request's error, or null if it succeeded.</summary>
     public string? Problem { get; set; }
 
     public async Task RunAsync(Func<Task> ask)
     {
-        // A second click may be on its way before the button is off.
+        // A second click may arrive before the button is disabled.
         if (IsBusy) return;
         (IsBusy, Problem) = (true, null);
         try

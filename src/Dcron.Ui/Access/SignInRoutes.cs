@@ -15,7 +15,7 @@ using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Dcron.Ui.Access;
 
-/// <summary>Signing in and out. These are plain pages and forms: a stranger gets no circuit, and any api node can take any step.</summary>
+/// <summary>Sign-in and sign-out endpoints. They use plain pages and forms, so anonymous users get no circuit and any API node can handle any step.</summary>
 internal sealed class SignInRoutes(
     SignInSettings settings, RequestAuthentication authentication, Sessions sessions, SessionCookie cookie, OwnSite site, IAudit audit, TimeProvider clock)
 {
@@ -23,7 +23,7 @@ internal sealed class SignInRoutes(
     private const string SignInAction = AuditTally.SignIn;
     private const string NotOurForm = "The request did not come from a form served by this node. Use the form on this page.";
 
-    // Not the API's count: a script with an old token is not to keep the people at its address out.
+    // Separate from the API's counter, so that a script with an old token cannot lock out users at the same address.
     private readonly FailedAttempts failed = new(clock);
 
     public static void Map(WebApplication app)
@@ -53,7 +53,7 @@ internal sealed class SignInRoutes(
         if (!site.HasMade(http.Request) || await TokenOfAsync(http.Request) is not { } text) return Problem(http, Status403Forbidden, to, NotOurForm);
         return await AttemptAsync(http, to, async () =>
         {
-            // A session that was made of another would outlive its sign-out.
+            // Reject session tokens, because a session created from another one would outlive its sign-out.
             var proof = Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.KindOf(TokenUse.Api)
                 ? AuthenticationResult.Refused("This is not an API token. Use a token printed by 'dcron token create' or 'dcrond init'.")
                 : await authentication.CheckTokenAsync(http, text);
@@ -89,7 +89,7 @@ internal sealed class SignInRoutes(
 
     private async Task<IResult> BeginAsync(HttpContext http, Caller caller, string? to)
     {
-        // Else the open pages of who was here before would go on, with no cookie left to sign them out by.
+        // End the previous session, or its open pages would continue with no cookie left to sign them out.
         await EndAsync(http);
         var session = await sessions.BeginAsync(caller, TokenUse.Web, http.RequestAborted);
         audit.Note(Entry(http, session.Token.Caller, SignInAction).Ended(AuditOutcome.Done, $"as {caller.Standing}"));

@@ -5,7 +5,7 @@ using Dcron.Ui.Live;
 
 namespace Dcron.Ui.Audit;
 
-/// <summary>The fields above the audit, as they stand in the page's address.</summary>
+/// <summary>The audit log's filter fields, which are kept in the page URL.</summary>
 internal sealed class AuditFilter
 {
     private const string DayForm = "yyyy-MM-dd";
@@ -24,7 +24,7 @@ internal sealed class AuditFilter
 
     public string Address => "audit" + With(("from", Text(From)), ("through", Text(Through)));
 
-    /// <summary>What cannot be read is left out, and its field shows that.</summary>
+    /// <summary>Parses the filter from a URL. Invalid values leave their fields empty.</summary>
     public static AuditFilter Read(string address)
     {
         var given = HttpUtility.ParseQueryString(new Uri(address).Query);
@@ -39,7 +39,7 @@ internal sealed class AuditFilter
         };
     }
 
-    /// <param name="viewer">Whose days are meant.</param>
+    /// <param name="viewer">Supplies the time zone of the dates.</param>
     public AuditQuery Query(Viewer viewer) => new()
     {
         Who = Given(Who),

@@ -6,10 +6,10 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Ui.Calendars;
 
-/// <summary>A calendar while somebody changes it: its fields as they are typed. The server's own rules say what is wrong.</summary>
+/// <summary>The raw form values of a calendar being edited. They are validated with the server's rules.</summary>
 public sealed class CalendarDraft
 {
-    /// <summary>The document that it began as: what somebody else has saved since is not to be overwritten unseen.</summary>
+    /// <summary>The calendar's JSON when editing began, used to detect concurrent changes.</summary>
     public string BegunAs { get; set; } = "";
 
     public string Description { get; set; } = "";
@@ -18,7 +18,7 @@ public sealed class CalendarDraft
 
     public ISet<DateOnly> Dates { get; set; } = new HashSet<DateOnly>();
 
-    /// <summary>Days of every year, with commas between them.</summary>
+    /// <summary>Comma-separated days that recur every year.</summary>
     public string Yearly { get; set; } = "";
 
     public ISet<DayOfWeek> Weekly { get; init; } = new HashSet<DayOfWeek>();
@@ -27,7 +27,7 @@ public sealed class CalendarDraft
 
     public bool IsBlackout { get; set; }
 
-    /// <summary>Of the jobs that a blackout applies to, one on each line.</summary>
+    /// <summary>The labels of the jobs that a blackout applies to, one per line.</summary>
     public string Labels { get; set; } = "";
 
     public static CalendarDraft Of(CalendarDefinition calendar) => new()
@@ -55,7 +55,7 @@ public sealed class CalendarDraft
 
     public void Toggle(DayOfWeek day) => _ = Weekly.Remove(day) || Weekly.Add(day);
 
-    /// <summary>Null where there are problems.</summary>
+    /// <summary>Returns null if validation fails.</summary>
     public CalendarDefinition? Read(CalendarId name, out IReadOnlyList<Problem> problems)
     {
         var (labels, wrong) = (new JsonObject(), new List<Problem>());
@@ -90,7 +90,7 @@ public sealed class CalendarDraft
     private static string[] Split(string text, params char[] at) => text.Split(at, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }
 
-/// <summary>A <see cref="CalendarWindow"/> as it is typed.</summary>
+/// <summary>The raw form values of a <see cref="CalendarWindow"/>.</summary>
 public sealed class WindowDraft
 {
     public string Start { get; set; } = "";
