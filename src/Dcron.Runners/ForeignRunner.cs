@@ -3,7 +3,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners;
 
-/// <summary>Fails every attempt of work that only another scheduler could perform, with the reason.</summary>
+/// <summary>Fails every attempt, with a reason, for a work type that only another scheduler product supports.</summary>
 public sealed class ForeignRunner : IWorkRunner
 {
     public string Kind => ForeignWork.KindName;

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Opens <c>dcron.http.port</c>, and chooses the certificate for each connection: that of the files if there are any, else the node's.</summary>
+/// <summary>Opens <c>dcron.http.port</c> and selects each connection's certificate: the configured files if any, otherwise the node's own.</summary>
 internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, TimeProvider clock, ILogger<HttpsListener> log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -24,11 +24,11 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
     public static void Listen(KestrelServerOptions kestrel, NodeConfig config) => kestrel.Listen(config.Http, listen =>
     {
         if (!config.ServesHttps) return;
-        // Strangers reach this port. Bodies have their bounds where they are read.
+        // Untrusted clients can reach this port. Body sizes are limited where the bodies are read.
         kestrel.Limits.RequestHeadersTimeout = Patience;
         kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
         kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(5));
-        // As without TLS, so that the same bounds hold.
+        // HTTP/1.1 only, as without TLS, so that the same limits apply.
         listen.Protocols = HttpProtocols.Http1;
 
         var services = kestrel.ApplicationServices;
@@ -73,7 +73,7 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
         }
         catch (TrustException e) when (ofFiles.Context is not null)
         {
-            // Whoever renews two files writes one of them first.
+            // A renewal writes the certificate and key separately, so they can briefly mismatch.
             if (complaint != e.Message) log.LogWarning("HTTPS is keeping its current certificate: {Problem}", e.Message);
             complaint = e.Message;
         }

@@ -19,7 +19,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Answers <see cref="JoinProtocol"/> on a node with the roles scheduler and api. Its callers prove themselves by an invitation or a key.</summary>
+/// <summary>Serves <see cref="JoinProtocol"/> on a node with the scheduler and API roles. Callers authenticate with an invitation or a key.</summary>
 internal sealed class JoinService(
     Reloadable<NodeConfig> current, TrustFolder folder, ITrustClient keeper, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
 {
@@ -28,7 +28,7 @@ internal sealed class JoinService(
 
     private static readonly TimeSpan BodyWithin = TimeSpan.FromSeconds(10);
 
-    // A new scheduler node must get the limits that are in force, not those from the start.
+    // A new scheduler node must get the current limits, including any reloaded since startup.
     private NodeConfig Config => current.Value;
 
     public Task AnswerAsync(HttpContext http, RequestDelegate next) => (http.Request.Method, http.Request.Path.Value) switch
@@ -86,7 +86,7 @@ internal sealed class JoinService(
                 + "Use --address to specify the address at which other nodes reach it, and open that port in its firewall. The invitation is still valid.");
         }
 
-        // It is spent before anything is signed.
+        // Consume the invitation before signing anything.
         var admit = () => keeper.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
         var entry = EntryOf(http, invitation.Id, $"node/{node.Name}") with { Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}" };
         var answer = await (audit?.RecordAsync(entry, admit, (e, a) => a.Refusal is { } why ? e.Ended(AuditOutcome.Failed, why) : e.Done(), cancel) ?? admit());
@@ -97,7 +97,7 @@ internal sealed class JoinService(
         return new JoinAnswer(issued, SharedSettings.For(node, Config, issued.Cluster).ToHocon(), grant);
     }
 
-    // Without the keeper, which may not be there after all nodes were off. What a node signs that has missed a revocation is refused by its key.
+    // Does not ask the scheduler, which may be unavailable after a full outage. If this node missed a revocation, peers still reject the new certificate by its key.
     private Issued Renew(RenewRequest request)
     {
         CheckHosts(request.Hosts);

@@ -5,16 +5,16 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>The last words of a node that was taken out. One that is revoked may have lost its connections before it was told why.</summary>
+/// <summary>Finds out whether a downed node was revoked. A revoked node may lose its connections before it learns the reason.</summary>
 internal static class RevocationNotice
 {
-    // A node that was only cut off is to come back soon.
+    // Short, so that a node that was only disconnected can rejoin quickly.
     public static readonly TimeSpan AskFor = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    /// <summary>What the nodes that sign say of its revocation; null: it is not revoked, or nobody says so in time.</summary>
+    /// <summary>Returns the revocation message from a signing node, or null if the node is not revoked or none responds in time.</summary>
     public static async Task<string?> AskIfRevokedAsync(NodeConfig config, TimeSpan within)
     {
         if (config.TrustFiles is not TrustFolder folder) return null;
@@ -22,11 +22,8 @@ internal static class RevocationNotice
         return await folder.AskIfRevokedAsync(patience.Token);
     }
 
-    /// <summary>
-    /// Shuts down a node that was revoked while it was off. Its peers disconnect without a reason, so it would retry joining forever, and the
-    /// commands that it has adopted would run on.
-    /// </summary>
-    /// <returns>As <see cref="AskIfRevokedAsync"/>, once the node has joined or stops.</returns>
+    /// <summary>Shuts down a node that was revoked while offline. Its peers disconnect without a reason, so it would otherwise retry joining forever while its adopted commands kept running.</summary>
+    /// <returns>The revocation message, or null once the node has joined or is stopping.</returns>
     public static async Task<string?> WatchJoinAsync(NodeConfig config, ActorSystem system, Func<bool> hasJoined, CancellationToken stop)
     {
         if (config.TrustFiles is not TrustFolder folder) return null;

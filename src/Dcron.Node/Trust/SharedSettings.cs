@@ -7,7 +7,7 @@ using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>The settings that a node hands on to one that joins: those that must agree, and to a scheduler node alone those of the store.</summary>
+/// <summary>The settings that a joining node receives: those that all nodes must agree on, plus the store settings for a scheduler node.</summary>
 internal static class SharedSettings
 {
     private static readonly string[] OfAll =
@@ -30,7 +30,7 @@ internal static class SharedSettings
         return shared;
     }
 
-    /// <summary>Keys that name the store by loopback or a socket, which is another store on another machine. None where the cluster is on one.</summary>
+    /// <summary>Keys that address the store by loopback or a Unix socket, which would be a different store on another machine. Empty for a single-machine cluster.</summary>
     public static string[] LocalOf(NodeConfig own) => IsLocal(NodeAddress.Of(NodeAddress.HostOf(own.Given), own.RemotingPort))
         ? []
         : [.. own.Given.All.Where(setting => ServersIn(setting).Any(IsLocal)).Select(setting => setting.Path)];

@@ -11,7 +11,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Keeps a running node's credentials present: tells the keeper what it has, writes down what it is told, renews. No actor, for its files.</summary>
+/// <summary>Keeps a running node's credentials current: reports them to the scheduler, saves trust updates and renews the certificate. It is not an actor because it does file I/O.</summary>
 internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClient keeper, ActorSystem system, TimeProvider clock, ILogger<TrustAgent> log)
     : BackgroundService
 {
@@ -22,19 +22,19 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     // A linked executor has no gossip.
     private bool HasEnded => system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
 
-    /// <summary>That the node knows itself revoked, and what to do; null: it does not.</summary>
+    /// <summary>Returns a message with the remedy if the node knows that it is revoked, otherwise null.</summary>
     public static string? RevocationOf(NodeConfig config) =>
         config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at ? null
         : own.Cluster.HasAuthority() ? TrustFolder.Revoked(config.Name, at) + "."
         : $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
 
-    /// <summary>Before anything listens: renews a certificate that others would refuse, however long that takes.</summary>
-    /// <exception cref="StartException">Waiting does not help.</exception>
+    /// <summary>Renews a certificate that peers would reject, before the node opens its ports. Retries without a timeout.</summary>
+    /// <exception cref="StartException">The problem is permanent, so retrying would not help.</exception>
     public static async Task PrepareAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
     {
         if (config.TrustFiles is not { Trust: var trust } files) return;
         if (RevocationOf(config) is { } revoked) throw new StartException(NodeExitCode.Configuration, revoked);
-        // Nobody dials those who share a certificate.
+        // Nodes with a shared certificate accept no incoming connections, so their host is not checked.
         var host = trust.Identity.SharedPrefix() is null ? NodeAddress.HostOf(config.Given) : null;
         for (var round = 0; trust.Check(trust.Certificate, host: host).Refusal is { } unfit; round++)
         {
@@ -54,7 +54,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Beside the reports: a signer that does not answer must not hold up a revocation.
+        // Refresh in parallel with reporting, so that an unresponsive signer cannot delay a revocation.
         var refreshing = Task.CompletedTask;
         while (RevocationOf(config) is null)
         {
@@ -96,7 +96,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
         }
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
-            // Whatever it is, it is no reason to end a node whose certificate is good.
+            // No error here justifies stopping a node whose certificate is valid.
             if (!HasEnded && (warned is not { } last || clock.GetElapsedTime(last) > WarnEvery))
             {
                 warned = clock.GetTimestamp();

@@ -5,14 +5,11 @@ using System.ServiceProcess;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>
-/// The process as a service of Windows. Not the host's own lifetime for services: Windows waits only 30 s for a first answer, which a node that waits
-/// for its store would miss, and takes one service a process, where a node that joins again makes another host.
-/// </summary>
+/// <summary>Runs the process as a Windows service. The generic host's service lifetime is unsuitable: Windows waits only 30 s for a first response, which a node waiting for its store would miss. Windows also allows one service per process, but a rejoining node builds a new host.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class NodeService(string[] arguments, Func<string[], Supervision, Task<int>> runNode) : ServiceBase
 {
-    /// <summary>Comes first in the service's command line, with the folder that relative paths count from. Windows would begin in System32.</summary>
+    /// <summary>The service's first argument. It sets the base directory for relative paths, which would otherwise be System32.</summary>
     public const string FolderOption = "--service-folder";
 
     private static readonly TimeSpan StillStopping = TimeSpan.FromSeconds(5);
@@ -62,7 +59,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         return code;
     }
 
-    // Windows starts a service again whose process ends without a word, and leaves one alone that says that it has stopped.
+    // Windows restarts a service whose process exits without notice, but not one that reports that it has stopped.
     private async Task EndWithAsync(Task<int> ending)
     {
         var code = await ending;
@@ -79,7 +76,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException or ArgumentException or System.Security.SecurityException)
         {
-            // This account may not write there. Windows notes the exit code by itself.
+            // This account cannot write to the event log. Windows records the exit code anyway.
         }
     }
 }

@@ -6,7 +6,7 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>One service, as the service manager of Windows has it. What is returned is for people.</summary>
+/// <summary>Controls one service through the Windows service manager. Returned strings are messages for the user.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposable
 {
@@ -48,7 +48,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         }
         catch (InvalidOperationException e) when (e.InnerException is Win32Exception { NativeErrorCode: cannotAcceptNow or notActive })
         {
-            // It is ending by itself.
+            // The service is already stopping.
         }
 
         await UntilAsync(status => status == ServiceControllerStatus.Stopped, cancel);
@@ -83,7 +83,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         return service.Status;
     }
 
-    // .NET can neither make nor remove a service. The exit code of sc.exe is the number of the error.
+    // .NET cannot create or delete a service. The exit code of sc.exe is the Win32 error code.
     private async Task ScAsync(string verb, params string[] arguments)
     {
         var start = new ProcessStartInfo(Path.Combine(Environment.SystemDirectory, "sc.exe"), [verb, name, .. arguments])

@@ -6,10 +6,7 @@ using System.Text;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>
-/// Tells <c>dcrond service start</c> how the start went, through a pipe that it names: to Windows the service runs as soon as its process does.
-/// One byte of exit code, then the reason.
-/// </summary>
+/// <summary>Reports the startup result to <c>dcrond service start</c> through a named pipe, because Windows considers the service running as soon as its process starts. The format is one exit code byte, then the reason.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class StartReport : IDisposable
 {
@@ -17,17 +14,17 @@ internal sealed class StartReport : IDisposable
 
     private NamedPipeClientStream? pipe;
 
-    /// <param name="id">Null: nobody waits, as when the machine starts.</param>
+    /// <param name="id">The pipe id, or null if no caller is waiting, as at boot.</param>
     public StartReport(string? id)
     {
         if (!Guid.TryParse(id, out var known)) return;
         pipe = new NamedPipeClientStream(".", Prefix + known, PipeDirection.Out, PipeOptions.None, TokenImpersonationLevel.Anonymous);
-        // At once, so that a crash is heard as well.
+        // Connect immediately, so that the caller also notices a crash.
         UnlessGone(() => pipe.Connect(timeout: 1));
     }
 
     /// <param name="start">Starts the service with this argument.</param>
-    /// <exception cref="StartException">The node ended.</exception>
+    /// <exception cref="StartException">The node exited during startup.</exception>
     public static async Task AwaitAsync(Action<string> start, CancellationToken cancel)
     {
         var (id, rights) = (Guid.NewGuid().ToString(), new PipeSecurity());
@@ -43,7 +40,7 @@ internal sealed class StartReport : IDisposable
         if (code != 0) throw new StartException((NodeExitCode)code, Encoding.UTF8.GetString(why));
     }
 
-    /// <summary>Only the first is told.</summary>
+    /// <summary>Only the first call has an effect.</summary>
     public void Tell(int code, string why)
     {
         if (pipe is { IsConnected: true }) UnlessGone(() => pipe.Write([(byte)code, .. Encoding.UTF8.GetBytes(why)]));
@@ -64,7 +61,7 @@ internal sealed class StartReport : IDisposable
         }
         catch (Exception e) when (e is IOException or TimeoutException or UnauthorizedAccessException)
         {
-            // Whoever asked does not wait any more.
+            // The caller has stopped waiting.
         }
     }
 }

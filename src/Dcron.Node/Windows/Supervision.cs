@@ -1,9 +1,9 @@
 namespace Dcron.Node.Windows;
 
-/// <summary>What a node that is a service of Windows has in place of a terminal and of signals.</summary>
-/// <param name="Started">To be called when ports and store are open.</param>
+/// <summary>Replaces the terminal and signals for a node that runs as a Windows service.</summary>
+/// <param name="Started">Called once the ports and the store are open.</param>
 internal sealed record Supervision(Action Started, CancellationToken Stop)
 {
-    /// <summary>Of the service.</summary>
+    /// <summary>The default service name.</summary>
     public const string DefaultName = "dcrond";
 }

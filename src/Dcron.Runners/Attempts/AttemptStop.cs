@@ -3,7 +3,7 @@ namespace Dcron.Runners.Attempts;
 /// <summary>The reason for stopping an attempt, and the resulting outcome.</summary>
 public sealed record StopReason(Outcome Outcome, string Text);
 
-/// <summary>The means to stop one running attempt. The first reason counts. Thread-safe.</summary>
+/// <summary>Stops one running attempt. The first reason wins. Thread-safe.</summary>
 public sealed class AttemptStop
 {
     private readonly CancellationTokenSource requested = new();
@@ -26,8 +26,8 @@ public sealed class AttemptStop
 
     public void Kill() => killed.Cancel();
 
-    /// <summary>A failure after a stop is due to that stop. What succeeded all the same had ended before.</summary>
-    /// <remarks>An end with a time comes from a shim, which has judged it at that time. A stop may have followed while the shim sent its mail.</remarks>
+    /// <summary>Attributes a failure to a preceding stop request. A success is unchanged, because the work had already finished.</summary>
+    /// <remarks>A result with a timestamp comes from a shim, which has already classified it. A later stop may have arrived while the shim sent its mail.</remarks>
     public RunEnd Explain(RunEnd end) =>
         Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null } ? end with { Outcome = stopped.Outcome, Reason = stopped.Text } : end;
 }

@@ -1,4 +1,4 @@
 namespace Dcron.Runners.Attempts;
 
-/// <summary>A request could not be made; the message says which thing was in the way, as a sentence for people.</summary>
+/// <summary>A request could not be sent. The message gives the cause for the user.</summary>
 internal sealed class CannotSendException(string message, Exception? inner = null) : Exception(message, inner);

@@ -5,68 +5,62 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Attempts;
 
-/// <summary>The code that performs one kind of work. It knows nothing of terms, timers or timeouts: it starts, ends, and says how.</summary>
+/// <summary>Performs one kind of work and reports its result. It is unaware of terms, timers and timeouts.</summary>
 public interface IWorkRunner
 {
     /// <summary>The <see cref="Dcron.Core.Work.WorkSpec.Kind"/> it runs.</summary>
     string Kind { get; }
 
-    /// <summary>
-    /// Performs the work and completes when it has ended. A failure of the work, also one to start it, is a result and not an exception.
-    /// </summary>
-    /// <param name="stop">
-    /// Somebody wants it to end: a timeout, a person, a node that stops. The work is ended, and only then does the task complete. Whether
-    /// that means TimedOut or Cancelled is for the caller to say. When the result is Succeeded all the same, the work had ended well before
-    /// it was told to stop.
-    /// </param>
+    /// <summary>Performs the work and completes when it has ended. A failure, including a failure to start, is returned as a result and not thrown.</summary>
+    /// <param name="stop">Requests a stop, for a timeout, a kill or a node shutdown. The task completes only after the work has ended. The caller decides between TimedOut and Cancelled. A Succeeded result means that the work finished before the request.</param>
     ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop);
 }
 
-/// <summary>One attempt as its runner sees it.</summary>
+/// <summary>The context in which a runner performs one attempt.</summary>
 /// <param name="Node">Name of the node it runs on.</param>
-/// <param name="Output">Takes what the work writes, while it runs.</param>
-/// <param name="Began">To be told the number of the process, where the work is one that would outlive the node's; null: nobody asks.</param>
+/// <param name="Output">Receives the output while the work runs.</param>
+/// <param name="Began">Optional callback for the process id, if the process could outlive the node.</param>
 public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output, TimeProvider Clock, Action<int>? Began = null)
 {
-    /// <summary>The node cannot wait any longer: what was told to stop is killed, whatever time its job grants it.</summary>
+    /// <summary>Canceled when the node cannot wait any longer. Work that is stopping is then killed, regardless of its grace period.</summary>
     public CancellationToken Kill { get; init; }
 
-    /// <summary>To be told what the work used, before it is said to have ended; null: nobody asks.</summary>
+    /// <summary>Optional callback for the resource usage, called before the result is returned.</summary>
     public Action<ResourceUsage>? Used { get; init; }
 
-    /// <summary>The trace that the work belongs to, as W3C Trace Context writes it; null: the node traces nothing.</summary>
+    /// <summary>The W3C Trace Context traceparent of the work, or null if tracing is off.</summary>
     public string? TraceParent { get; init; }
 
     /// <summary>Read when a stop is requested. A shim records the reason, since the node may be gone when the command ends.</summary>
     public Func<StopReason?>? StopReason { get; init; }
 
-    /// <summary>Null: no later process of the node will adopt it.</summary>
+    /// <summary>Null if the node's next process will not adopt the command.</summary>
     public Handover? Handover { get; init; }
 
-    /// <summary>Null: it is not a line of a watched crontab.</summary>
+    /// <summary>Null unless the work is a line of a watched crontab.</summary>
     public CronLaunch? Cron { get; init; }
 
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 
-    /// <summary>The work before its secrets were filled in; null: that of <see cref="Attempt"/>.</summary>
+    /// <summary>The work before secret substitution, or null if it equals that of <see cref="Attempt"/>.</summary>
     internal WorkSpec? UnresolvedWork { get; init; }
 
     internal Masking? Masking { get; init; }
 
-    /// <summary>For a runner that can stream its output. The files of other work are written when it has ended.</summary>
+    /// <summary>Files for a runner that streams its output. For other runners, the files are written after the work ends.</summary>
     internal IReadOnlyList<OutputFile> OutputFiles { get; init; } = [];
 }
 
-/// <summary>How work ended as its runner sees it.</summary>
-/// <param name="Outcome">Succeeded or Failed. Only a shim, which also knows why it stopped a command, says anything else.</param>
-/// <param name="ExitCode">Of the process; the status code for http; null where there was none.</param>
-/// <param name="Reason">One sentence for people; empty for a plain success.</param>
+/// <summary>The result of the work, as reported by its runner.</summary>
+/// <param name="Outcome">Succeeded or Failed. Only a shim, which knows why it stopped a command, reports other outcomes.</param>
+/// <param name="ExitCode">The process exit code or HTTP status code, or null if there is none.</param>
+/// <param name="Reason">One sentence for the user. Empty for an ordinary success.</param>
 public readonly record struct RunEnd(Outcome Outcome, int? ExitCode, string Reason)
 {
-    /// <summary>Null: just now.</summary>
+    /// <summary>When the work ended, or null if it has just ended.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>The files that a shim streamed the output to. One without an entry lost its shim. Null: no shim wrote any.</summary>
+    /// <summary>Results for the files that a shim streamed the output to, or null if no shim wrote any. A file without an entry lost its shim.</summary>
     public IReadOnlyList<OutputFileResult>? Files { get; init; }
 
     public static RunEnd Succeeded(int? exitCode = null) => new(Outcome.Succeeded, exitCode, "");

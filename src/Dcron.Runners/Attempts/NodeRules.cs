@@ -4,7 +4,7 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Attempts;
 
-/// <summary>What a node decides by itself about all that it runs.</summary>
+/// <summary>The node-local policies that apply to every attempt.</summary>
 public sealed record NodeRules(ExecutionPolicy Allow, SecretSources Secrets, AttemptLimits Limits, InheritedVariables Inherited)
 {
     public static NodeRules Default { get; } = Of(new RunnerOptions(), _ => null, _ => { });

@@ -6,7 +6,7 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Runners.Connectors;
 
-/// <summary>Loads Dcron.Connectors, with its libraries apart from the node's. Each of those is loaded when a job first needs it.</summary>
+/// <summary>Loads Dcron.Connectors, isolating its libraries from the node's. Each library is loaded when a job first needs it.</summary>
 public sealed class ConnectorFolder : AssemblyLoadContext
 {
     public const string Key = "dcron.executor.connectors";
@@ -15,7 +15,7 @@ public sealed class ConnectorFolder : AssemblyLoadContext
 
     private static readonly AssemblyName Core = typeof(IConnector).Assembly.GetName();
 
-    // A node that joins its cluster again starts its executor anew, and librdkafka cannot be unloaded.
+    // Cached per process, because a rejoining node restarts its executor and librdkafka cannot be unloaded.
     private static readonly ConcurrentDictionary<string, IReadOnlyList<IConnector>> Loaded = [];
 
     private readonly AssemblyDependencyResolver resolver;
@@ -24,8 +24,8 @@ public sealed class ConnectorFolder : AssemblyLoadContext
 
     internal static string Remedy => $"install dcron-connectors {Core.Version!.ToString(3)} for {RuntimeInformation.RuntimeIdentifier}";
 
-    /// <param name="setting">What <see cref="Key"/> says.</param>
-    /// <exception cref="ConnectorException">The folder is not what it should be.</exception>
+    /// <param name="setting">The value of <see cref="Key"/>.</param>
+    /// <exception cref="ConnectorException">The directory does not contain a usable connector library.</exception>
     public static IReadOnlyList<IConnector> Open(string setting)
     {
         if (setting is "off" or "") return [];

@@ -7,7 +7,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Connectors;
 
-/// <summary>Gives an attempt to a connector, with the headers that say which it is, and puts into words how that ended.</summary>
+/// <summary>Sends an attempt through a connector, with headers that identify the attempt, and describes the result.</summary>
 internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
 {
     private const int MaxReason = 2000;
@@ -20,12 +20,12 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var work = (ConnectorWork)run.Attempt.Work;
-        // Again, since secrets have been put in.
+        // Validate again, because secrets have been substituted.
         foreach (var (name, value) in work.Headers())
             if (ConnectorRules.WrongHeader(work, name, value) is { } wrong) return RunEnd.Failed($"not sent: work.headers.{name} {wrong}");
         foreach (var (name, value) in HttpRequests.HeadersOf(run))
         {
-            // A job's name may be of any script, and a header of gRPC or NATS not.
+            // Job names may contain any Unicode characters, but gRPC and NATS headers must be ASCII.
             if (!work.Headers().Any(own => own.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
                 work = work.With(ConnectorWork.Header + name, value.All(char.IsAscii) ? value : Uri.EscapeDataString(value));
         }
@@ -67,13 +67,13 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         }
         catch (Exception fault)
         {
-            // The node knows none of the libraries' exceptions; each has the cause innermost.
+            // The libraries' exception types are unknown here, but the innermost exception always has the cause.
             while (fault.InnerException is { } inner) fault = inner;
             return Failed(run, $"{work.Text("url")}: {fault.Message}", null);
         }
     }
 
-    // A reason goes into the journal and into alerts. It is not cut, since half a secret would not be masked.
+    // Reasons go into the journal and alerts. A long one moves to the output, because truncation could split a secret and defeat masking.
     private static RunEnd Failed(Run run, string reason, int? status)
     {
         if (reason.Length <= MaxReason) return RunEnd.Failed(reason, status);

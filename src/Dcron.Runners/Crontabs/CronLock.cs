@@ -5,10 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>
-/// The flock by which cron daemons exclude each other, and cron's <c>@reboot</c> marker. cron writes its pid into the locked file. Dcron leaves
-/// it empty, which shows who held it last, and keeps cron's init script from signalling the node.
-/// </summary>
+/// <summary>The flock that cron daemons use for mutual exclusion, and cron's <c>@reboot</c> marker. cron writes its pid into the locked file. Dcron leaves it empty, which identifies the last holder and keeps cron's init script from signaling the node.</summary>
 internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor) : IDisposable
 {
     private const int WouldBlock = 11; // EWOULDBLOCK
@@ -30,10 +27,10 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     {
         try
         {
-            // cron's init script deletes the file, and a lock on a deleted file excludes nobody.
+            // cron's init script deletes the file, and a lock on a deleted file has no effect.
             var present = FileStatus.Of(path);
             if (held is null || !FileStatus.Of(held).IsSameFile(present)) Acquire(isNew: present is null);
-            // Only after the caller has had a result with CronHasRun, so that a crash cannot lose it.
+            // Clear cron's pid only after the caller has received CronHasRun, so that a crash cannot lose that fact.
             else if (!cronHasRun && present!.Size > 0) RandomAccess.SetLength(held, 0);
             (IsCronRunning, Problem) = (false, null);
         }
@@ -56,7 +53,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         return true;
     }
 
-    /// <summary>Whether this call created the marker, so that nobody has run the <c>@reboot</c> lines since the boot.</summary>
+    /// <summary>Returns true if this call created the marker, which means that the <c>@reboot</c> lines have not run since boot.</summary>
     public bool ClaimReboot()
     {
         var marker = Path.Join(machine.Root, flavor.BootMarker);

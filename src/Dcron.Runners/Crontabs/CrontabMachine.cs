@@ -2,7 +2,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>What the watcher needs from the machine besides the crontabs. A value, so that tests never touch the real cron's files.</summary>
+/// <summary>The machine facts that the watcher needs. Tests replace them so that they never touch the real cron's files.</summary>
 internal sealed record CrontabMachine
 {
     /// <summary>The directory that holds <c>etc</c>, <c>run</c> and <c>var</c>.</summary>
@@ -12,7 +12,7 @@ internal sealed record CrontabMachine
 
     public string? ZoneVariable { get; init; } = Environment.GetEnvironmentVariable("TZ");
 
-    /// <summary>Returns null if the account does not exist or the lookup failed: the C library does not reliably tell them apart.</summary>
+    /// <summary>Returns null if the account does not exist or the lookup failed, which the C library does not reliably distinguish.</summary>
     public Func<string, uint?> FindUid { get; init; } = name => Find(() => Account.Find(name))?.Uid;
 
     public Func<string?> FindOwnName { get; init; } = () => Find(Account.FindNodesOwn)?.Name;
@@ -24,7 +24,7 @@ internal sealed record CrontabMachine
 
     public Func<string, FallbackFolder> FallbackFor { get; init; } = folder => new(folder);
 
-    /// <summary>On a node that is not root, its own user has the same power over it.</summary>
+    /// <summary>A non-root node trusts its own user like root, because that user has the same control over it.</summary>
     public bool CountsAsRoot(uint uid) => uid == 0 || uid == NodeUid;
 
     /// <summary>Whether a cron daemon would read this file, or the files in this directory.</summary>

@@ -4,15 +4,15 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Crontabs;
 
 /// <summary>A crontab as it was on disk at one moment.</summary>
-/// <param name="Entry">The directory entry, which may be a symbolic link; null: there is none.</param>
-/// <param name="Target">The opened file; null: there is none.</param>
+/// <param name="Entry">The directory entry, which may be a symbolic link, or null if it does not exist.</param>
+/// <param name="Target">The opened file, or null if it does not exist.</param>
 /// <param name="Content">Empty unless it is a regular file within the size limit.</param>
 internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, byte[] Content)
 {
-    /// <summary>It is missing, empty or ends within a line, as a file does while it is rewritten.</summary>
+    /// <summary>Whether the file is missing, empty or ends mid-line, as it does while being rewritten.</summary>
     public bool LooksUnfinished => Target is null or { IsRegular: true, Size: <= WatchedFile.MaxBytes } && Content is not [.., (byte)'\n'];
 
-    /// <summary>Null: it changed while it was read.</summary>
+    /// <summary>Returns null if the file changed while it was being read.</summary>
     /// <exception cref="IOException"/>
     public static CrontabSnapshot? Take(string path)
     {
@@ -31,7 +31,7 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
     /// <exception cref="IOException"/>
     public bool IsCurrent(string path) => Stat(path) == (Entry, Target);
 
-    /// <summary>Why the file must not run; null: it may. These are the rules of Debian's cron.</summary>
+    /// <summary>Returns why the file must not run under the rules of Debian's cron, or null if it may run.</summary>
     /// <param name="account">The uid of a spool file's user.</param>
     public string? Refusal(WatchedFile file, uint? account, CrontabMachine machine)
     {

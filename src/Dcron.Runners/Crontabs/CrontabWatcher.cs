@@ -11,7 +11,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 {
     private const int MaxProblems = 100;
 
-    /// <summary>A file that keeps changing delays the first result by this many scans. They are counted, because one may take long at boot.</summary>
+    /// <summary>Maximum scans by which a constantly changing file delays the first result. It is a count and not a duration, because a scan may be slow at boot.</summary>
     private const int MaxScansWithoutResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
@@ -71,7 +71,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     {
         var changed = files.Values.Where(file => file.Refresh(zoneId, isFirstScan)).ToList();
         if (changed.Count == 0) return false;
-        // A missing file is normally awaited. If its lines have appeared in another one, it was renamed, and both would run meanwhile.
+        // A missing file normally gets a grace period. If its lines appear in another file, it was renamed, and waiting would run them twice.
         var appeared = changed.SelectMany(file => file.Added).Select(line => RenamedLines.CommandOf(line.Job)).ToHashSet();
         foreach (var file in files.Values.Where(file => file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.CommandOf(line.Job)))))
             file.AcceptVanishing();
@@ -145,7 +145,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     // A container may keep its file at /etc/crontab without having a writable /run.
     private bool MayRun(TrackedCrontab file) => !file.IsCronPath || cron!.IsHeld || (file.File.IsStandalone && !cron.IsCronRunning);
 
-    /// <summary>Once per boot, notes the paths whose <c>@reboot</c> lines are due. False: nothing was claimed.</summary>
+    /// <summary>Records, once per boot, the paths whose <c>@reboot</c> lines are due. Returns false if nothing was claimed.</summary>
     private bool ClaimReboot(IEnumerable<string> unlisted)
     {
         var (forCron, forOthers, forStandalone) = (false, false, false);
@@ -167,7 +167,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         bool IsClaimed(string path, bool isCronPath) => path == settings.File ? forStandalone : isCronPath ? forCron : forOthers;
     }
 
-    /// <summary>The files whose <c>@reboot</c> lines start now.</summary>
+    /// <summary>Removes and returns the pending files whose <c>@reboot</c> lines can start now.</summary>
     private HashSet<string> TakeBooted(IReadOnlyCollection<string> unlisted)
     {
         var awaited = state.AwaitedAtBoot;
@@ -177,7 +177,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             awaited.UnionWith(files.Keys.Where(file => IsIn(path, file)));
         }
 
-        // Until its directory can be listed, a file would be awaited a second time.
+        // Skip a file until its directory can be listed. Otherwise the listing would queue it a second time.
         var booted = awaited.Where(path => files.GetValueOrDefault(path) is { IsRead: true } file && MayRun(file))
             .Where(path => !awaited.Contains(Path.GetDirectoryName(path)!)).ToHashSet();
         awaited.ExceptWith(booted);

@@ -3,13 +3,13 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>Follows the machine's time zone: <c>TZ</c>, else <c>/etc/localtime</c>.</summary>
+/// <summary>Tracks the machine's time zone from <c>TZ</c>, or else <c>/etc/localtime</c>.</summary>
 internal sealed class MachineZone(CrontabMachine machine, TimeProvider clock)
 {
     private FileStatus? seen;
     private TimeZoneInfo? zone;
 
-    /// <summary>An IANA id; null: UTC.</summary>
+    /// <summary>An IANA id, or null for UTC.</summary>
     public string? Id { get; private set; }
 
     public string? Problem { get; private set; }
@@ -35,7 +35,7 @@ internal sealed class MachineZone(CrontabMachine machine, TimeProvider clock)
     {
         try
         {
-            // It is missing for a moment while it is replaced.
+            // The file is briefly missing while it is replaced.
             var before = seen;
             seen = FileStatus.Of(Path.Join(machine.Root, "etc/localtime")) ?? seen;
             return seen != before;

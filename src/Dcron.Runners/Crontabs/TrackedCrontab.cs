@@ -3,7 +3,7 @@ using Dcron.Core.Crontabs;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>Follows one crontab: waits until a change is stable, then reads it. A failure to read leaves its lines as they are.</summary>
+/// <summary>Tracks one crontab and reads it once a change is stable. A read failure leaves its lines unchanged.</summary>
 internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, CrontabMachine machine, TimeProvider clock)
 {
     private const int MaxProblems = 10;
@@ -30,7 +30,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public ImmutableArray<WatchedLine> Lines { get; private set; } = [];
 
-    /// <summary>The lines of the last reading that the one before did not have.</summary>
+    /// <summary>The lines that the latest read added.</summary>
     public IReadOnlyList<WatchedLine> Added { get; private set; } = [];
 
     /// <summary>False while its lines are unknown, because the file is unreadable or refused, or an account that it needs is missing.</summary>
@@ -46,7 +46,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public bool IsGone => accepted is { Entry: null } && pending is null && readError is null && !isDirectoryMissing;
 
-    /// <summary>It is missing or empty, and its lines are kept in case a writer is replacing it.</summary>
+    /// <summary>Whether the file is missing or empty. Its lines are kept for now, in case a writer is replacing it.</summary>
     public bool IsVanishing => pending is { Content: [], LooksUnfinished: true };
 
     private string? Folder => Path.GetDirectoryName(File.Path);
@@ -57,7 +57,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
         Read(accepted!);
     }
 
-    /// <param name="isFirstScan">An old file is then taken without a second look.</param>
+    /// <param name="isFirstScan">On the first scan, a file that was not modified recently is accepted without waiting.</param>
     /// <returns>Whether its lines or its memory may have changed.</returns>
     public bool Refresh(string? zone, bool isFirstScan)
     {
@@ -84,7 +84,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
         if (pending is null && accepted?.IsCurrent(File.Path) == true) return null;
         if (CrontabSnapshot.Take(File.Path) is not { } now) return null;
 
-        // By content, so that a file which is rewritten unchanged every second still settles.
+        // Compare by content, so that a file that is rewritten unchanged every second still settles.
         if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content)) pendingSince = clock.GetTimestamp();
         pending = now;
         var wait = now.LooksUnfinished ? UnfinishedSettleTime : SettleTime;

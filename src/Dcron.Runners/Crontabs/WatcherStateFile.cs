@@ -6,7 +6,7 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Crontabs;
 
 /// <param name="Boot">The boot in which <c>@reboot</c> lines last started.</param>
-/// <param name="Files">By path.</param>
+/// <param name="Files">The remembered state of each file, by path.</param>
 internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedMemory> Files)
 {
     /// <summary>Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read yet.</summary>

@@ -5,10 +5,10 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>The body of an answer, read to its end however long it is: a server may do its work while it writes, and ends it when nobody reads.</summary>
+/// <summary>Reads a response body to its end, regardless of length, because a server may work while it writes and abort if the client stops reading.</summary>
 internal sealed class HttpBody(HttpContent content, params OutputBuffer[] outputs)
 {
-    /// <summary>Bytes that may say which encoding follows.</summary>
+    /// <summary>Length of the longest byte-order mark.</summary>
     private const int MarkLength = 3;
 
     /// <summary>Bytes read.</summary>
@@ -55,7 +55,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
         }
     }
 
-    // A byte-order mark is part of the body itself, so it is believed before a header that a proxy or a default may have set.
+    // A byte-order mark is part of the body, so it overrides a header that a proxy or a default may have set.
     private (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> start) => start switch
     {
         [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),

@@ -10,9 +10,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// One client for all jobs with the same TLS options. A changed certificate file makes a new client.
-/// </summary>
+/// <summary>Caches one client per set of TLS options. A changed certificate file creates a new client.</summary>
 internal sealed class HttpClients
 {
     private const int Max = 64;
@@ -31,7 +29,7 @@ internal sealed class HttpClients
         public string Hash() => this == None ? "" : Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{Ca}\0{Certificate}\0{Key}")));
     }
 
-    /// <exception cref="CannotSendException">A file of the TLS options is missing or is not what it should be.</exception>
+    /// <exception cref="CannotSendException">A file in the TLS options is missing or invalid.</exception>
     public async ValueTask<HttpConnections> GetAsync(HttpTls tls, Run run, CancellationToken stop)
     {
         var (ca, certificate, key) = JobFile.Of(tls);
@@ -53,7 +51,7 @@ internal sealed class HttpClients
         {
             if (!clients.TryAdd(key, made)) return clients[key];
             oldestFirst.Enqueue(key);
-            // Not disposed: requests may be under way.
+            // The evicted client is not disposed, because requests may be in flight.
             if (clients.Count > Max) clients.Remove(oldestFirst.Dequeue());
             return made;
         }
@@ -66,11 +64,11 @@ internal sealed class HttpClients
             AutomaticDecompression = DecompressionMethods.All,
             UseCookies = false, // jobs share the client and must not share a session
             ConnectCallback = ConnectAsync,
-            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // names of jobs may be of any script
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // job names may contain any Unicode characters
             SslOptions = Options(tls, pems, node),
         });
 
-    // A server that vanishes without a word would otherwise keep an attempt without timeout running for ever.
+    // Enables TCP keep-alive. Otherwise an attempt without a timeout would run forever if its server silently disappeared.
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -116,7 +114,7 @@ internal sealed class HttpClients
             using var fromPem = X509Certificate2.CreateFromPem(pems.Certificate, pems.Key ?? pems.Certificate);
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(pems.Certificate);
-            // The detour by PKCS#12 is for Windows, which cannot use a key that lives in memory only.
+            // Round-trip through PKCS#12, because Windows cannot use an ephemeral key.
             var certificate = X509CertificateLoader.LoadPkcs12(fromPem.Export(X509ContentType.Pkcs12), null);
             context = SslStreamCertificateContext.Create(certificate, chain, offline: true);
         });

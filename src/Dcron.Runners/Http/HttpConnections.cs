@@ -4,15 +4,11 @@ using Dcron.HttpHandlers;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// The connections of all jobs with the same TLS options. A request normally gets a new one: a server may close an idle connection just as a
-/// request sets out on it, and nobody could tell whether that arrived. But each closed connection blocks a local port for a minute, so the
-/// requests to a busy server share connections.
-/// </summary>
-/// <param name="createHandler">Called twice.</param>
+/// <summary>Connections for all jobs with the same TLS options. A request normally gets a new connection, because a server may close an idle one just as a request is sent, leaving delivery unknown. Requests to a busy server share connections, because each closed connection blocks a local port for a minute.</summary>
+/// <param name="createHandler">Called once for the unpooled handler and once for the pooled one.</param>
 internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
 {
-    /// <summary>A server is busy from this many requests in the current and the previous second.</summary>
+    /// <summary>A server is busy at this many requests in the current and previous second combined.</summary>
     public const int BusyFrom = 50;
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -26,7 +22,7 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
     private Dictionary<(string Host, int Port), int> current = [], previous = [];
     private long secondBegan;
 
-    /// <param name="request">It must have content, or the library would send it again when its connection is closed.</param>
+    /// <param name="request">Must have content. Otherwise the library resends it when its connection closes.</param>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, HttpWork work, TimeProvider clock, CancellationToken stop) =>
         (!work.NewConnection && CountsAsBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(request, stop);
 
@@ -34,7 +30,7 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
     {
         handler.PooledConnectionLifetime = lifetime;
 
-        // It is checked once a second, so no connection is idle for 2 s, which is the shortest keep-alive of common servers.
+        // Checked once a second, so no connection stays idle for 2 s, the shortest keep-alive of common servers.
         handler.PooledConnectionIdleTimeout = Second;
         return new HttpMessageInvoker(new ConnectionResetHandler(handler));
     }

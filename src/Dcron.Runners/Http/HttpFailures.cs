@@ -2,13 +2,13 @@ using Dcron.Core.Work;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Says why no answer came, in words for people.</summary>
+/// <summary>Describes failed HTTP requests for the user.</summary>
 internal static class HttpFailures
 {
-    /// <param name="proxy">As from <see cref="ProxyRules.NameOf"/>.</param>
+    /// <param name="proxy">The result of <see cref="ProxyRules.NameOf"/>.</param>
     public static string Explain(Uri url, string? proxy, HttpRequestException fault)
     {
-        // A connection is made to the proxy, which resolves the server's name.
+        // With a proxy, these errors concern the proxy, because it resolves and connects to the server.
         if (proxy is not null && fault.HttpRequestError is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError)
             return $"could not connect to the proxy {proxy} for {url.Authority}: {Innermost(fault)}; add the server to no_proxy if it needs none";
         return Explain(url.Authority, fault) + Through(proxy);
@@ -29,7 +29,7 @@ internal static class HttpFailures
         };
     }
 
-    /// <summary>The message at the bottom, which is the one that names the cause.</summary>
+    /// <summary>The innermost exception's message, which names the cause.</summary>
     public static string Innermost(Exception fault)
     {
         while (fault.InnerException is { } inner) fault = inner;
