@@ -126,12 +126,14 @@ internal sealed class JoinService(
     private static AuditEntry EntryOf(HttpContext http, string invitation, string thing) =>
         new(new AuditCaller("invitation", invitation, invitation, RequestAuthentication.AddressOf(http).ToString(), "join"), "node.join", thing);
 
-    private static bool IsWellFormed(JoinRequest request) =>
-        request.Node is { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node
-        && char.IsAsciiLetterOrDigit(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
-        && node.Roles.Intersect(NodeRoles.All).Count() == node.Roles.Length
-        && (node.Https.Length == 0 || NodeAddress.Parse(node.Https) is not null)
-        && NodeKeys.IsFit(node.Key) && NodeKeys.HasSigned(node.Key, request.Token, request.Signature);
+    private static bool IsWellFormed(JoinRequest request)
+    {
+        if (request.Node is not { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node) return false;
+        if (!char.IsAsciiLetterOrDigit(name[0]) || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')) return false;
+        if (node.Roles.Intersect(NodeRoles.All).Count() != node.Roles.Length) return false;
+        if (node.Https.Length > 0 && NodeAddress.Parse(node.Https) is null) return false;
+        return NodeKeys.IsFit(node.Key) && NodeKeys.HasSigned(node.Key, request.Token, request.Signature);
+    }
 
     private static void CheckHosts(ImmutableArray<string> hosts)
     {

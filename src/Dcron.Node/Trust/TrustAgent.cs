@@ -23,10 +23,12 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     private bool HasEnded => system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
 
     /// <summary>Returns a message with the remedy if the node knows that it is revoked, otherwise null.</summary>
-    public static string? RevocationOf(NodeConfig config) =>
-        config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at ? null
-        : own.Cluster.HasAuthority() ? TrustFolder.Revoked(config.Name, at) + "."
-        : $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
+    public static string? RevocationOf(NodeConfig config)
+    {
+        if (config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at) return null;
+        if (own.Cluster.HasAuthority()) return TrustFolder.Revoked(config.Name, at) + ".";
+        return $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
+    }
 
     /// <summary>Renews a certificate that peers would reject, before the node opens its ports. Retries without a timeout.</summary>
     /// <exception cref="StartException">The problem is permanent, so retrying would not help.</exception>

@@ -63,9 +63,13 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     public void Dispose() => cron?.Dispose();
 
-    private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before) => now.CronHasRun || !now.RebootLines.IsEmpty
-        || !now.Lines.SequenceEqual(before.Lines) || !now.Problems.SequenceEqual(before.Problems)
-        || !now.Hints.SequenceEqual(before.Hints) || !now.Misnamed.SequenceEqual(before.Misnamed) || !now.Inactive.SequenceEqual(before.Inactive);
+    private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before)
+    {
+        if (now.CronHasRun || !now.RebootLines.IsEmpty) return true;
+        var isUnchanged = now.Lines.SequenceEqual(before.Lines) && now.Problems.SequenceEqual(before.Problems) && now.Hints.SequenceEqual(before.Hints)
+            && now.Misnamed.SequenceEqual(before.Misnamed) && now.Inactive.SequenceEqual(before.Inactive);
+        return !isUnchanged;
+    }
 
     private bool RefreshFiles(string? zoneId, bool isFirstScan)
     {
