@@ -15,14 +15,14 @@ using MudBlazor.Services;
 
 namespace Dcron.Ui;
 
-/// <summary>The web UI: pages in <c>Pages</c>, what they share in <c>Parts</c>, what surrounds them in <c>Layout</c>. It needs what the API needs.</summary>
+/// <summary>Registers and maps the web UI. It depends on the same services as the API.</summary>
 public static class DcronUi
 {
-    /// <param name="keys">Folder of the keys by which an open page is known again after a restart of the node. Created, for this user alone.</param>
+    /// <param name="keys">The directory of the data protection keys, which keep open pages valid across a node restart. It is created with owner-only access.</param>
     public static IServiceCollection AddDcronUi(this IServiceCollection services, string keys)
     {
         services.AddDataProtection().SetApplicationName("dcron").PersistKeysToFileSystem(PrivateFolder(keys));
-        // A crontab or a script that is pasted comes as one message.
+        // A pasted crontab or script arrives as a single SignalR message.
         services.AddRazorComponents().AddInteractiveServerComponents().AddHubOptions(hub => hub.MaximumReceiveMessageSize = 2 << 20);
         services.AddMudServices(mud =>
         {
@@ -44,7 +44,7 @@ public static class DcronUi
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Timelines);
     }
 
-    /// <summary>Puts the path of the public address before every link, whether the proxy has kept it or taken it away. To be called before anything that answers.</summary>
+    /// <summary>Prefixes all links with the public URL's path, whether or not the proxy strips it. Call before any middleware that writes a response.</summary>
     public static WebApplication UsePublicUrl(this WebApplication app, Uri? url)
     {
         if (url?.AbsolutePath.TrimEnd('/') is not { Length: > 0 } path) return app;
@@ -54,7 +54,7 @@ public static class DcronUi
             http.Request.PathBase = path;
             return next(http);
         });
-        // Else routes are looked up before this, by the longer path.
+        // Otherwise routing would run first, on the path that still has the prefix.
         app.UseRouting();
         return app;
     }
@@ -65,12 +65,12 @@ public static class DcronUi
         app.UseAntiforgery();
         app.Use((http, next) =>
         {
-            // The names of the UI's files tell their content, so browsers may keep them.
+            // Static assets have content hashes in their names, so browsers may cache them.
             if (http.GetEndpoint()?.Metadata.GetMetadata<StaticAssetDescriptor>() is not null) http.Response.Headers.CacheControl = default;
             return next(http);
         });
         app.MapStaticAssets().Open().ExcludeFromDescription();
-        // What a page needs beyond this, Routes asks for.
+        // The Routes component checks any further rights that a page requires.
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode().Needs(Right.See).ExcludeFromDescription().Add(endpoint =>
         {
             if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any()) endpoint.Metadata.Add(new LeadsToSignIn());

@@ -22,7 +22,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Calendars;
 
-/// <summary>A year of one calendar, to look at and to change. For whoever may, a name that no calendar has begins a new one.</summary>
+/// <summary>Shows and edits one year of a calendar. For users who may edit, an unknown name starts a new calendar.</summary>
 public sealed partial class CalendarPage
 {
     private const string KeptAs = "dcron-calendar";
@@ -33,7 +33,7 @@ public sealed partial class CalendarPage
     private CalendarDefinition? stored;
     private CalendarDraft draft = new();
 
-    // The draft when it last had no problems; null: nothing is read yet.
+    // The last valid version of the draft, or null until the calendar is loaded.
     private CalendarDefinition? shown;
     private IReadOnlyList<Problem> problems = [];
     private List<JobId> obeying = [];
@@ -84,7 +84,7 @@ public sealed partial class CalendarPage
 
     private bool IsDirty => shown is not null && (problems.Count > 0 || shown != Begun);
 
-    // No update tells of calendars, and an undo changes the one that is shown.
+    // Polls, because calendar changes are not pushed and an undo can change the displayed calendar.
     protected override IDisposable? Subscribe() => Ticker.Watch(() => ++beats % ReadEverySeconds == 0 ? ShowAsync() : Task.CompletedTask);
 
     protected override async Task RefreshAsync()

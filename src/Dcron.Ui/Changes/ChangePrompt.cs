@@ -6,12 +6,12 @@ using MudBlazor;
 
 namespace Dcron.Ui.Changes;
 
-/// <summary>How a page changes one thing: after a look at the <see cref="NextDay"/>, and with a note that offers to undo it.</summary>
+/// <summary>Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers undo.</summary>
 internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
 {
     private const int OfferedMilliseconds = 20_000;
 
-    /// <summary>Shows what it would do, and makes it if the person still wants it. False: it was not made.</summary>
+    /// <summary>Previews the change and applies it if the user confirms. Returns whether it was applied.</summary>
     /// <inheritdoc cref="MakeAsync"/>
     public async Task<bool> ConfirmAsync(Proposal proposal, string done)
     {
@@ -19,8 +19,8 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
         return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
     }
 
-    /// <summary>For a form that shows the <see cref="NextDay"/> itself. Gives why it was not made; null: it was.</summary>
-    /// <param name="done">What the note says, without a full stop.</param>
+    /// <summary>Applies the change for a form that shows its own <see cref="NextDay"/> preview. Returns the error, or null on success.</summary>
+    /// <param name="done">The snackbar's success message, without a final period.</param>
     public async Task<string?> MakeAsync(Proposal proposal, string done)
     {
         var request = new PendingRequest();

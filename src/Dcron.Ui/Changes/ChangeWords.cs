@@ -3,10 +3,10 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Changes;
 
-/// <summary>What became of a change, for whoever made it.</summary>
+/// <summary>Formats the result of a change for the user.</summary>
 internal static class ChangeWords
 {
-    /// <param name="change">Null: the run is no bulk change and no undo.</param>
+    /// <param name="change">Null if the run is neither a bulk change nor an undo.</param>
     public static string Summary(ChangeProgress run, ChangeSummary? change)
     {
         if (change is { IsAboutJobs: false }) return change.State.Capital();
@@ -18,7 +18,7 @@ internal static class ChangeWords
             + (run.Count > run.Answered ? $"; {(run.IsOver ? "stopped" : "interrupted")} with {run.Count - run.Answered:N0} remaining" : "");
     }
 
-    /// <summary>Null: all have confirmed.</summary>
+    /// <summary>Null if all nodes have confirmed the change.</summary>
     public static string? Unreached(ChangeProgress run) =>
         run.Unreached is { Length: > 0 } nodes
             ? $"{NameList.Some(nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"

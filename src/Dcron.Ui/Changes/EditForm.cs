@@ -5,7 +5,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Ui.Changes;
 
-/// <summary>An edit of many jobs as it is typed: one line for each member.</summary>
+/// <summary>The raw form values of a bulk edit, one line per field.</summary>
 internal sealed class EditForm
 {
     public static readonly (string Member, string Name, string Hint)[] Fields =
@@ -23,7 +23,7 @@ internal sealed class EditForm
     private readonly Dictionary<string, string> lines = [];
     private readonly List<Problem> problems = [];
 
-    /// <summary>Null: nothing is typed, or something is wrong.</summary>
+    /// <summary>Null if the form is empty or invalid.</summary>
     public JobEdit? Edit { get; private set; }
 
     public string this[string member]
@@ -41,7 +41,7 @@ internal sealed class EditForm
         }
     }
 
-    /// <summary>Null: nothing is.</summary>
+    /// <summary>Null if the field is valid.</summary>
     public string? WrongWith(string member) =>
         problems.Find(problem => problem.Field.Split('.')[0].Contains(member, StringComparison.OrdinalIgnoreCase))?.Message;
 

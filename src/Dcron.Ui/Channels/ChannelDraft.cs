@@ -4,12 +4,12 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Ui.Channels;
 
-/// <summary>What is entered in the channel form. It never holds a stored credential.</summary>
+/// <summary>The values entered in the channel form. It never holds a stored credential.</summary>
 public sealed class ChannelDraft(ManagedChannel? stored)
 {
     private readonly Dictionary<string, string> values = new(stored?.Settings ?? ChannelField.NoValues.Add("type", "slack"));
 
-    /// <summary>Null: the channel is new.</summary>
+    /// <summary>Null for a new channel.</summary>
     public ManagedChannel? Stored => stored;
 
     public string Name { get; set; } = stored?.Name ?? "";
@@ -38,7 +38,7 @@ public sealed class ChannelDraft(ManagedChannel? stored)
         this[field] = string.Join('\n', items.Contains(item) ? items.Remove(item) : items.Add(item));
     }
 
-    /// <summary>The values to save, checked as those of an API request are. Sets <see cref="Problems"/>.</summary>
+    /// <summary>The values to save, validated like an API request. Sets <see cref="Problems"/>.</summary>
     public ImmutableSortedDictionary<string, string> Read()
     {
         var entered = ChannelField.NoValues.AddRange(

@@ -5,16 +5,16 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Draws steps of a timeline as bars, one path for each colour: a day is then a handful of elements, not a thousand. One unit wide each, 100 high in all.</summary>
+/// <summary>Renders timeline steps as bars, 1 unit wide and up to 100 high. One SVG path per colour keeps the element count low.</summary>
 internal static class BarPaths
 {
-    // So that one failure among a thousand executions is seen.
+    // Keeps one failure among a thousand executions visible.
     private const double Least = 3;
 
-    // From the ground up: what went well carries the rest.
+    // Stacking order from the bottom up.
     private static readonly Outcome[] Order = [Outcome.Succeeded, Outcome.Skipped, Outcome.Cancelled, Outcome.Lost, Outcome.TimedOut, Outcome.Failed];
 
-    /// <param name="most">What the highest bar stands for.</param>
+    /// <param name="most">The count that a full-height bar represents.</param>
     public static IEnumerable<(string Kind, string Path)> Of(IReadOnlyList<TimelineStep> steps, int most)
     {
         var paths = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
@@ -37,6 +37,6 @@ internal static class BarPaths
         }
     }
 
-    /// <summary>The highest bar, and at least 4: one job an hour should not look like a storm.</summary>
+    /// <summary>The highest bar's count, but at least 4, so that one job per hour does not fill the chart.</summary>
     public static int Max(IReadOnlyList<TimelineStep> steps) => steps.Select(s => s.Past.Total + s.Planned).Append(4).Max();
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Drawn again only when there are other steps, however often the page around it is.</summary>
+/// <summary>Renders again only when the steps change, not whenever the parent does.</summary>
 public sealed partial class Bars
 {
     private (TimelineStep First, TimelineStep Last, int Count)? drawn;
@@ -18,18 +18,18 @@ public sealed partial class Bars
     [Inject]
     private TimeProvider Clock { get; set; } = null!;
 
-    /// <summary>At least one.</summary>
+    /// <summary>Must not be empty.</summary>
     [Parameter, EditorRequired]
     public IReadOnlyList<TimelineStep> Steps { get; set; } = [];
 
     [Parameter, EditorRequired]
     public TimeSpan Width { get; set; }
 
-    /// <summary>How far apart the labels of the axis are.</summary>
+    /// <summary>The interval between axis labels.</summary>
     [Parameter, EditorRequired]
     public TimeSpan Marks { get; set; }
 
-    /// <summary>Where a bar leads; null: nowhere.</summary>
+    /// <summary>Returns a bar's link target. Null disables the links.</summary>
     [Parameter]
     public Func<TimelineStep, string>? Address { get; set; }
 
@@ -43,7 +43,7 @@ public sealed partial class Bars
     {
         get
         {
-            // On round times of the viewer's clock.
+            // Align labels to round times in the viewer's time zone.
             var past = TimeZoneInfo.ConvertTime(From, Viewer.TimeZone).TimeOfDay.Ticks % Marks.Ticks;
             var first = From.AddTicks(past == 0 ? 0 : Marks.Ticks - past);
             var seconds = Marks < TimeSpan.FromMinutes(1);

@@ -4,7 +4,7 @@ using Dcron.Application.Access;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Draws the minutes of a day as cells, an hour a row: what piles up stands out, and from below how much of it failed. One path for each colour and depth.</summary>
+/// <summary>Renders a day as one cell per minute and one row per hour. Shading shows the load, and a cell's lower part shows its share of failures. There is one SVG path per colour and shade.</summary>
 internal static class HeatPaths
 {
     public const int Columns = 60;
@@ -12,7 +12,7 @@ internal static class HeatPaths
 
     private const double Height = .84;
 
-    // So that one failure among a thousand executions is seen.
+    // Keeps one failure among a thousand executions visible.
     private const double Least = .2;
 
     private static readonly Outcome[] Bad = [Outcome.Failed, Outcome.TimedOut, Outcome.Lost];
@@ -40,6 +40,6 @@ internal static class HeatPaths
         }
     }
 
-    /// <summary>From 1 to 5, by the logarithm: ten jobs and a hundred both look different from one.</summary>
+    /// <summary>A shade from 1 to 5 on a logarithmic scale, so that 1, 10 and 100 jobs all look different.</summary>
     public static int Depth(int count, int most) => Math.Clamp((int)Math.Ceiling(Depths * Math.Log(1 + count) / Math.Log(1 + most)), 1, Depths);
 }

@@ -4,14 +4,14 @@ using Dcron.Core.History;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Timelines as pages show them: what one of them has just read is there for all others.</summary>
+/// <summary>Caches timeline queries briefly, so that all open pages share the results.</summary>
 internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
 {
     private static readonly TimeSpan Keep = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<(TimeWindow, JobId?), (Task<TimelineView> View, DateTimeOffset At)> reads = new();
 
-    /// <summary>The sum of these jobs, read one after the other so that the history is not flooded.</summary>
+    /// <summary>Sums the jobs' timelines. They are read sequentially to avoid overloading the history.</summary>
     public async Task<TimelineView> SumAsync(TimeWindow window, IReadOnlyList<JobId?> jobs)
     {
         if (jobs is [var only]) return await ReadAsync(window, only);

@@ -6,10 +6,10 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Steps of a timeline in words, and several made into one.</summary>
+/// <summary>Formats and merges timeline steps.</summary>
 internal static class StepWords
 {
-    /// <summary><c>14:05: 12 succeeded, 1 failed, 3 planned</c>.</summary>
+    /// <summary>Formats a step as <c>14:05: 12 succeeded, 1 failed, 3 planned</c>.</summary>
     public static string Of(TimelineStep step, TimeSpan width, Viewer viewer) =>
         $"{Times.Clock(step.From, viewer, seconds: width < TimeSpan.FromMinutes(1))}: {Counts(step)}";
 
@@ -20,7 +20,7 @@ internal static class StepWords
         return words.Count == 0 ? "no runs" : string.Join(", ", words);
     }
 
-    /// <summary>Every <paramref name="many"/> steps as one. Of their lateness the worst stays.</summary>
+    /// <summary>Merges each group of <paramref name="many"/> steps into one, keeping the worst lateness.</summary>
     public static IReadOnlyList<TimelineStep> Joined(this IEnumerable<TimelineStep> steps, int many) => [.. steps.Chunk(many).Select(Join)];
 
     public static TimelineStep Join(params TimelineStep[] steps)

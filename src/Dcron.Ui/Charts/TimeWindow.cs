@@ -6,16 +6,16 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>A day, an hour or a minute of the timeline, as its address says.</summary>
-/// <param name="Step">What one bar of the finest chart stands for.</param>
-/// <param name="Date">The day in the zone of the viewer; null: it is an hour or a minute.</param>
+/// <summary>The day, hour or minute of the timeline that a URL selects.</summary>
+/// <param name="Step">The duration of one bar in the most detailed chart.</param>
+/// <param name="Date">The day in the viewer's time zone, or null for an hour or a minute.</param>
 internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, DateOnly? Date)
 {
     private const string DayFormat = "yyyy-MM-dd";
 
     public TimeSpan Length => To - From;
 
-    /// <summary>The window that the address names; today where it names none, and null where what it names is no time.</summary>
+    /// <summary>Parses the URL's parameters. Defaults to today, and returns null for an invalid time.</summary>
     public static TimeWindow? Of(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
     {
         if (minute is not null) return Instant(minute) is { } at ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null) : null;
@@ -30,24 +30,24 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
 
     public string After => Date is { } date ? DayAddress(date.AddDays(1)) : AddressOf(To, Step);
 
-    /// <summary>Where one of its steps leads: closer, until there is nothing closer.</summary>
+    /// <summary>The link that zooms in on a step, down to a window of one minute.</summary>
     public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer) => width < TimeSpan.FromMinutes(1) ? AddressOf(from, TimeSpan.FromSeconds(1))
         : width == TimeSpan.FromMinutes(1) ? "timeline?minute=" + Times.Link(from)
         : "timeline?hour=" + Times.Link(HourOf(from, viewer));
 
-    /// <summary>The next wider one: of a minute its hour, of an hour its day.</summary>
+    /// <summary>The link from a minute to its hour, or from an hour to its day. Null for a day.</summary>
     public string? Wider(Viewer viewer) => Date is not null ? null
         : Step < TimeSpan.FromMinutes(1) ? "timeline?hour=" + Times.Link(HourOf(From, viewer))
         : DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
 
-    // By the clock of the viewer: some zones are half an hour off the others.
+    // Uses the viewer's time zone, because some zones have half-hour offsets.
     private static DateTimeOffset HourOf(DateTimeOffset at, Viewer viewer) => at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
 
     public string Title(Viewer viewer) => Date is { } date ? date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture)
         : Step < TimeSpan.FromMinutes(1) ? $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)}"
         : $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)} to {Times.Clock(To, viewer)}";
 
-    /// <summary>What was due in it and still runs, the latest first; of one job or of all (null).</summary>
+    /// <summary>The running executions that were due in this window, newest first. A null job selects all jobs.</summary>
     public IReadOnlyList<ExecutionView> RunningIn(JobReadModel picture, JobId? job) =>
         [.. (job is { } one ? picture.OpenOf(one) : picture.Running.SelectMany(j => j.Open).Concat(picture.Left))
             .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
@@ -59,7 +59,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
 
     private static TimeWindow Day(DateOnly date, Viewer viewer) => new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
 
-    // In some zones clocks are set forward at midnight: such a day begins an hour later.
+    // Some zones start daylight saving time at midnight, so the day begins an hour later.
     private static DateTimeOffset Midnight(DateOnly date, TimeZoneInfo zone)
     {
         var local = date.ToDateTime(TimeOnly.MinValue);

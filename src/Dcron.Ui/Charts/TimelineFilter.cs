@@ -5,15 +5,15 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>Which executions the timeline shows. What is null does not matter.</summary>
+/// <summary>Selects the executions that the timeline shows. A null criterion matches everything.</summary>
 public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, Outcome? Outcome = null)
 {
-    /// <summary>The history knows no labels, so it is asked for each job of one.</summary>
+    /// <summary>Limits a label filter, because the history has no labels and must be queried once per job.</summary>
     public const int MaxJobs = 200;
 
     public static readonly TimelineFilter None = new();
 
-    /// <param name="wrong">What of it could not be read, and so is left out; null: nothing.</param>
+    /// <param name="wrong">Describes the first invalid value, or null if all are valid. Invalid values are ignored.</param>
     public static TimelineFilter Read(string? job, string? label, string? outcome, out string? wrong)
     {
         var read = new TimelineFilter(
@@ -27,7 +27,7 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
         return read;
     }
 
-    /// <summary>What to ask the history for, one by one; null stands for all jobs.</summary>
+    /// <summary>The jobs to query one by one. A null entry means all jobs.</summary>
     public IReadOnlyList<JobId?> JobsIn(JobReadModel picture) => Label is { } label
         ? [.. picture.Jobs.Select(job => job.Definition).Where(job => label.IsOn(job) && (Job is null || job.Name == Job)).Select(job => job.Name)]
         : [Job];
