@@ -55,10 +55,12 @@ public sealed partial class Bars
 
     protected override bool ShouldRender()
     {
-        // A new reading has new steps, whatever list they come in.
-        var now = (Steps[0], Steps[^1], Steps.Count);
-        if (drawn is { } before && ReferenceEquals(before.First, now.Item1) && ReferenceEquals(before.Last, now.Item2) && before.Count == now.Count) return false;
-        drawn = now;
+        // A reload creates new step objects, so compare those instead of the list.
+        var current = (First: Steps[0], Last: Steps[^1], Steps.Count);
+        var isUnchanged = drawn is { } before
+            && ReferenceEquals(before.First, current.First) && ReferenceEquals(before.Last, current.Last) && before.Count == current.Count;
+        if (isUnchanged) return false;
+        drawn = current;
         return true;
     }
 

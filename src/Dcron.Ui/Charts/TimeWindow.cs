@@ -31,21 +31,29 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     public string After => Date is { } date ? DayAddress(date.AddDays(1)) : AddressOf(To, Step);
 
     /// <summary>The link that zooms in on a step, down to a window of one minute.</summary>
-    public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer) => width < TimeSpan.FromMinutes(1) ? AddressOf(from, TimeSpan.FromSeconds(1))
-        : width == TimeSpan.FromMinutes(1) ? "timeline?minute=" + Times.Link(from)
-        : "timeline?hour=" + Times.Link(HourOf(from, viewer));
+    public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer)
+    {
+        if (width <= TimeSpan.FromMinutes(1)) return "timeline?minute=" + Times.Link(from);
+        return "timeline?hour=" + Times.Link(HourOf(from, viewer));
+    }
 
     /// <summary>The link from a minute to its hour, or from an hour to its day. Null for a day.</summary>
-    public string? Wider(Viewer viewer) => Date is not null ? null
-        : Step < TimeSpan.FromMinutes(1) ? "timeline?hour=" + Times.Link(HourOf(From, viewer))
-        : DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
+    public string? Wider(Viewer viewer)
+    {
+        if (Date is not null) return null;
+        if (Step < TimeSpan.FromMinutes(1)) return "timeline?hour=" + Times.Link(HourOf(From, viewer));
+        return DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
+    }
 
     // Uses the viewer's time zone, because some zones have half-hour offsets.
     private static DateTimeOffset HourOf(DateTimeOffset at, Viewer viewer) => at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
 
-    public string Title(Viewer viewer) => Date is { } date ? date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture)
-        : Step < TimeSpan.FromMinutes(1) ? $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)}"
-        : $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)} to {Times.Clock(To, viewer)}";
+    public string Title(Viewer viewer)
+    {
+        if (Date is { } date) return date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture);
+        var start = $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)}";
+        return Step < TimeSpan.FromMinutes(1) ? start : $"{start} to {Times.Clock(To, viewer)}";
+    }
 
     /// <summary>The running executions that were due in this window, newest first. A null job selects all jobs.</summary>
     public IReadOnlyList<ExecutionView> RunningIn(JobReadModel picture, JobId? job) =>
