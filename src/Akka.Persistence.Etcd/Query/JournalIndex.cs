@@ -6,18 +6,15 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Finds all events of the journal in the order in which etcd committed them. Their keys are ordered by persistence id, so each pass over
-/// them picks the next transactions, at most as many events as the buffer takes, and one transaction at least.
-/// </summary>
+/// <summary>Lists all journal events in commit order. Keys are sorted by persistence id, so each pass scans them all and selects the next transactions: as many events as fit in the buffer, and at least one transaction.</summary>
 internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int buffer)
 {
-    // etcd looks at all keys of a range for each page of it, so pages are large.
+    // etcd scans the whole range for each page, so pages are large.
     private const int Page = 10_000;
 
-    /// <summary>Picks the first entries after one offset and through a revision.</summary>
-    /// <param name="through">The last revision to see; 0: the present one.</param>
-    /// <returns>The entries, the revision up to which was looked, and whether more remain.</returns>
+    /// <summary>Selects the next entries after an offset, up to a revision.</summary>
+    /// <param name="through">The last revision to include, or 0 for the latest.</param>
+    /// <returns>The entries, the last revision included, and whether no entries remain.</returns>
     public async Task<(List<JournalEntry> Entries, long Through, bool IsAll)> FirstAsync(long after, long through, CancellationToken stop)
     {
         var picked = new SortedDictionary<long, List<ByteString>>();
@@ -31,7 +28,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
                 count += Add(picked, kv);
                 while (count > buffer && picked.Count > 1)
                 {
-                    // The latest transaction waits for the next pass, whole.
+                    // Defer the entire latest transaction to the next pass.
                     bound = picked.Keys.Last();
                     count -= picked[bound].Count;
                     picked.Remove(bound);
@@ -42,7 +39,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         return ([.. Entries(picked).Where(e => e.Offset > after)], through, bound == long.MaxValue);
     }
 
-    /// <summary>The offset behind which the last events begin. A large write counts as one.</summary>
+    /// <summary>Finds the offset just before the last <paramref name="count"/> events. A large write counts as one.</summary>
     public async Task<long> BeforeLastAsync(int count, CancellationToken stop)
     {
         var last = new SortedDictionary<long, List<ByteString>>();

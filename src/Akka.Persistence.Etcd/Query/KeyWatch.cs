@@ -7,28 +7,25 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>What <see cref="KeyWatch.NextAsync"/> tells.</summary>
-/// <param name="Puts">In the order of their revisions.</param>
+/// <summary>A notification from <see cref="KeyWatch.NextAsync"/>.</summary>
+/// <param name="Puts">The written keys, in revision order.</param>
 internal readonly record struct WatchNews(WatchNews.Kind What, IReadOnlyList<KeyValue> Puts)
 {
     internal enum Kind
     {
-        /// <summary>From now on nothing is missed; at the beginning, and again after each break.</summary>
+        /// <summary>The watch was established or re-established. No later change is missed.</summary>
         Opened,
 
         /// <summary>Keys were put.</summary>
         Changed,
 
-        /// <summary>What came next was compacted: read what is there, and watch anew.</summary>
+        /// <summary>The next revision was compacted. Read the current state and start a new watch.</summary>
         Compacted,
     }
 }
 
-/// <summary>
-/// Watches a range of keys for what is put. After any break it goes on at another member from the revision after the last one seen. It
-/// reads from etcd only when it is asked: a slow reader makes etcd wait, and nothing gathers here.
-/// </summary>
-/// <param name="from">The first revision to see; 0: whatever comes, also after a break.</param>
+/// <summary>Watches a key range for puts. After an interruption, it resumes on another member from the next unseen revision. It reads only on demand, so a slow consumer causes backpressure instead of buffering.</summary>
+/// <param name="from">The first revision to watch, or 0 to start at the latest on every connection.</param>
 internal sealed class KeyWatch(EtcdConnection connection, string what, ByteString key, ByteString end, long from, ILoggingAdapter log, TimeProvider clock) : IDisposable
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
@@ -44,8 +41,8 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
     private bool isBroken;
     private bool isTokenNew;
 
-    /// <summary>Waits for news.</summary>
-    /// <exception cref="EtcdException">etcd refused for good: credentials or rights. Breaks are not thrown: it is tried until it works.</exception>
+    /// <summary>Waits for the next notification.</summary>
+    /// <exception cref="EtcdException">A permanent TLS, credential or permission failure. Other failures are retried indefinitely.</exception>
     public async Task<WatchNews> NextAsync(CancellationToken stop)
     {
         while (true)
@@ -76,7 +73,7 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         var options = await connection.StreamOptionsAsync(endpoint, stop);
         token = options.Headers;
 
-        // A member that has lost its leader ends the stream, so that one cut off does not keep us waiting for ever.
+        // Makes a member without a leader end the stream, so that a partitioned member cannot stall the watch.
         var headers = new Metadata { { "hasleader", "true" } };
         foreach (var header in token ?? []) headers.Add(header);
         var opened = endpoint.Watch.Watch(options.WithHeaders(headers));
@@ -101,7 +98,7 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         (pause, isBroken, isTokenNew) = (FirstPause, Healed(), false);
         if (response.Created) return new WatchNews(WatchNews.Kind.Opened, []);
 
-        // Without events it tells how far etcd has come, which spares us compacted revisions after a break.
+        // A response without events is a progress notification. Tracking it avoids resuming from a compacted revision.
         if (next > 0) next = (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;
         if (response.Events.Count == 0) return null;
         return new WatchNews(WatchNews.Kind.Changed, [.. response.Events.Select(e => e.Kv)]);
@@ -119,7 +116,7 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         if (EtcdFaults.Of(e) == EtcdFault.Tls) throw connection.Describe(what, endpoint, e);
         if (EtcdFaults.Of(e) is EtcdFault.Credentials or EtcdFault.Permission)
         {
-            // A watch is also told that it has no right where its token has expired.
+            // etcd also reports an expired token to a watch as a permission error.
             if (isTokenNew) throw connection.Describe(what, endpoint, e);
             connection.ForgetToken(token);
             isTokenNew = true;

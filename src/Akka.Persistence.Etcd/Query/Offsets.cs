@@ -2,13 +2,13 @@ using Akka.Persistence.Query;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Reads the offsets that a query may be given.</summary>
+/// <summary>Resolves the offset types that queries accept.</summary>
 internal static class Offsets
 {
-    /// <param name="offset">As the caller gave it.</param>
-    /// <param name="beforeLast">Finds the offset behind which the last so many begin.</param>
-    /// <param name="most">How many that may be.</param>
-    /// <returns>The offset behind which to begin.</returns>
+    /// <param name="offset">The caller's offset.</param>
+    /// <param name="beforeLast">Finds the offset just before the last N events.</param>
+    /// <param name="most">The maximum N.</param>
+    /// <returns>The exclusive offset to start from.</returns>
     public static async ValueTask<long> AfterAsync(Offset? offset, Func<int, Task<long>> beforeLast, int most) => offset switch
     {
         NoOffset or null => 0,

@@ -6,20 +6,20 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>Reads the index of persistence ids. An id that ever wrote stays in it.</summary>
+/// <summary>Reads the index of persistence ids. Ids are never removed from it.</summary>
 internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log, TimeProvider clock)
 {
-    // etcd looks at all keys of a range for each page of it, so pages are large.
+    // etcd scans the whole range for each page, so pages are large.
     private const int Page = 10_000;
 
-    /// <summary>Those that exist when it begins.</summary>
+    /// <summary>Reads the ids that exist when the query starts.</summary>
     public async IAsyncEnumerable<string> CurrentAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
         await foreach (var (ids, _) in PagesAsync(0, stop))
             foreach (var id in ids) yield return id;
     }
 
-    /// <summary>Those that exist, then each new one.</summary>
+    /// <summary>Reads the existing ids, then each new one.</summary>
     public async IAsyncEnumerable<string> LiveAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
         for (var seen = 0L; ;)
@@ -42,7 +42,7 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
         }
     }
 
-    /// <summary>The ids that were created after one revision and through the one at which the first page was read, with the latter.</summary>
+    /// <summary>Reads the ids created after a revision and up to the first page's revision, which is returned with each page.</summary>
     private async IAsyncEnumerable<(List<string> Ids, long Through)> PagesAsync(long after, [EnumeratorCancellation] CancellationToken stop)
     {
         var request = new RangeRequest { Key = keys.PersistenceIds, RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds), Limit = Page, KeysOnly = true };

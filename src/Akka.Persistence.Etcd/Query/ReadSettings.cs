@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>The settings of the read journal; what each means is said in reference.conf.</summary>
+/// <summary>The settings of the read journal, documented in reference.conf.</summary>
 internal sealed record ReadSettings
 {
     private const int LeastPage = 16 * 1024;

@@ -6,16 +6,16 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>An entry of the tag index: where an event, or a large write, with the tag is.</summary>
-/// <param name="SequenceNr">Of a large write: its last.</param>
+/// <summary>An entry of the tag index: the position of a tagged event or large write.</summary>
+/// <param name="SequenceNr">The event's sequence number, or the last one of a large write.</param>
 internal readonly record struct TagEntry(long Revision, int Index, bool IsLarge, string PersistenceId, long SequenceNr)
 {
     private const long IndexMask = (1L << EtcdKeys.OffsetBits) - 1;
 
-    /// <summary>Of the first event that it may stand for.</summary>
+    /// <summary>The lowest offset that this entry can cover.</summary>
     public long Offset => OffsetOf(Revision, Index);
 
-    /// <summary>Of the last event that it may stand for: a large write is alone in its transaction.</summary>
+    /// <summary>The highest offset that this entry can cover. A large write is alone in its transaction.</summary>
     public long LastOffset => IsLarge ? Offset | IndexMask : Offset;
 
     public static long OffsetOf(long revision, long index) => (revision << EtcdKeys.OffsetBits) | index;

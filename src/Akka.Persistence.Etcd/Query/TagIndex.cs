@@ -5,22 +5,19 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Reads the entries of one tag in the order of their offsets. The index is ordered by persistence id, so each pass over it picks the
-/// next ones by offset, at most as many as the buffer takes.
-/// </summary>
+/// <summary>Reads the entries of one tag in offset order. The index is sorted by persistence id, so each pass scans it all and selects the next entries that fit in the buffer.</summary>
 internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string tag, int buffer)
 {
-    // etcd looks at all keys of a range for each page of it, so pages are large; an entry is small.
+    // etcd scans the whole range for each page, and entries are small, so pages are large.
     private const int Page = 10_000;
 
     private readonly string what = $"Reading events with tag '{tag}'";
 
-    /// <summary>Picks the first entries after one offset and through a revision; more remain where as many come as the buffer takes.</summary>
-    /// <param name="through">The last revision to see; 0: the present one.</param>
+    /// <summary>Selects the next entries after an offset, up to a revision. A full buffer means that more may remain.</summary>
+    /// <param name="through">The last revision to include, or 0 for the latest.</param>
     public async Task<(List<TagEntry> Entries, long Through)> FirstAsync(long after, long through, CancellationToken stop)
     {
-        // The largest is at the head, to give way to a smaller one.
+        // A max-heap, so that a smaller offset evicts the largest.
         var first = new PriorityQueue<TagEntry, long>(Comparer<long>.Create((a, b) => b.CompareTo(a)));
         await foreach (var (entries, revision) in PagesAsync(stop))
         {
@@ -38,7 +35,7 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
         return (sorted, through);
     }
 
-    /// <summary>The offset behind which the last entries begin.</summary>
+    /// <summary>Finds the offset just before the last <paramref name="count"/> entries.</summary>
     /// <param name="count">A large write counts as one.</param>
     public async Task<long> BeforeLastAsync(int count, CancellationToken stop)
     {

@@ -8,10 +8,7 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>
-/// The snapshot store plugin <c>akka.persistence.snapshot-store.etcd</c>. Snapshots may be of any size; one saved again at
-/// the same sequence number replaces the former. It deletes only what it is told to delete.
-/// </summary>
+/// <summary>The snapshot store plugin <c>akka.persistence.snapshot-store.etcd</c>. Snapshots may be of any size. Saving at an existing sequence number replaces that snapshot. Nothing is deleted automatically.</summary>
 public sealed class EtcdSnapshotStore : SnapshotStore
 {
     private readonly ExtendedActorSystem system = (ExtendedActorSystem)Context.System;
@@ -21,7 +18,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     private readonly SnapshotLoader loader;
     private readonly SnapshotWriter writer;
 
-    // Saves and deletes of one persistence id take effect in the order they were asked for.
+    // Applies the saves and deletes of each persistence id in request order.
     private readonly KeyedTaskQueue turns = new();
 
     /// <param name="config">The plugin's section.</param>
@@ -50,7 +47,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     /// <inheritdoc/>
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        // Now, and not when its turn comes: the actor may change what it gave.
+        // Serialize before queuing, because the actor may modify the snapshot object.
         var serializer = system.Serialization.FindSerializerFor(snapshot, settings.Serializer);
         var bytes = AkkaSerialization.WithTransport(system, (serializer, snapshot), static s => s.serializer.ToBinary(s.snapshot));
         var entry = new Proto.Index
@@ -88,7 +85,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
                 await writer.DeleteAsync(await index.AllAsync(persistenceId, criteria, cancellationToken), cancellationToken);
         });
 
-    /// <summary>Healthy while etcd answers a read that needs a majority of its members.</summary>
+    /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
         etcd.CheckPluginAsync("snapshot store", cancellationToken);
 

@@ -1,6 +1,6 @@
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>Runs what concerns the same name one after the other, in the order it came; what concerns others at the same time.</summary>
+/// <summary>Runs tasks with the same name sequentially in arrival order, and tasks with different names concurrently.</summary>
 internal sealed class KeyedTaskQueue
 {
     private readonly Lock gate = new();
@@ -18,7 +18,7 @@ internal sealed class KeyedTaskQueue
 
     private async Task RunAfterAsync(Task before, string name, Queue queue, Func<Task> work)
     {
-        // How it ended is the business of whoever asked for it. The yield keeps the work out of the lock.
+        // The previous task's own caller handles its failure. Yielding keeps the work outside the lock.
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         try
         {

@@ -6,7 +6,7 @@ using Google.Protobuf;
 namespace Akka.Persistence.Etcd.Snapshot;
 
 /// <summary>One entry of the index of a persistence id's snapshots.</summary>
-/// <param name="Revision">As of which it was read, and its chunks are to be read.</param>
+/// <param name="Revision">The etcd revision at which the entry was read. Its chunks must be read at the same one.</param>
 internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Proto.Index Index, long Revision)
 {
     public SnapshotMetadata Metadata => new(PersistenceId, SequenceNr, new DateTime(Index.Timestamp, DateTimeKind.Utc));
@@ -19,10 +19,10 @@ internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Pr
 /// <summary>Finds snapshots by criteria.</summary>
 internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
 {
-    /// <returns>The latest that matches; null: none does.</returns>
+    /// <returns>The latest matching snapshot, or null.</returns>
     public async Task<IndexedSnapshot?> LatestAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
     {
-        // Mostly the last one matches. Only a bound on the timestamp can pass it over.
+        // The last snapshot in the range matches unless a timestamp bound excludes it.
         var request = Range(persistenceId, criteria);
         (request.Limit, request.SortOrder, request.SortTarget) = (1, RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key);
         var last = await ReadAsync(persistenceId, request, stop);
@@ -31,7 +31,7 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
         return (await AllAsync(persistenceId, criteria, stop)).LastOrDefault();
     }
 
-    /// <returns>All that match, in the order of their sequence numbers.</returns>
+    /// <returns>All matching snapshots, in sequence number order.</returns>
     public async Task<IReadOnlyList<IndexedSnapshot>> AllAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop) =>
         [.. (await ReadAsync(persistenceId, Range(persistenceId, criteria), stop)).Where(s => s.Matches(criteria))];
 

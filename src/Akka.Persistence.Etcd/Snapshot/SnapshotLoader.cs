@@ -9,7 +9,7 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
 {
     private const int MaxAttempts = 3;
 
-    /// <returns>Null: none matches.</returns>
+    /// <returns>Null if no snapshot matches.</returns>
     public async Task<(IndexedSnapshot Snapshot, byte[] Bytes)?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
@@ -23,7 +23,7 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
             }
             catch (EtcdException e) when (e.Fault == EtcdFault.Compacted && attempt < MaxAttempts)
             {
-                // Compacted since it was found. What is there now can be read.
+                // The revision was compacted after the lookup. Retry at the latest one.
             }
         }
     }

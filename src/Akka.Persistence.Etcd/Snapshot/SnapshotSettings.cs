@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>The settings of the snapshot store plugin; what each means is said in reference.conf.</summary>
+/// <summary>The settings of the snapshot store plugin, documented in reference.conf.</summary>
 internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int MaxInFlight)
 {
     public const string Section = "akka.persistence.snapshot-store.etcd";
@@ -14,7 +14,7 @@ internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int Ma
     public static SnapshotSettings From(Config config) => From(config, Section);
 
     /// <param name="config">The plugin's section, with Akka's fallback for snapshot stores.</param>
-    /// <param name="path">Of the plugin, for messages.</param>
+    /// <param name="path">The plugin's path, for error messages.</param>
     public static SnapshotSettings From(Config config, string path)
     {
         var reference = EtcdPersistence.DefaultConfiguration.GetConfig(Section);

@@ -7,13 +7,13 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>Saves and deletes snapshots. The index entry is put when all chunks are stored, and goes together with them.</summary>
+/// <summary>Saves and deletes snapshots. The index entry is written after all chunks, and deleted atomically with them.</summary>
 internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int chunkSize)
 {
-    // Two operations a snapshot, and etcd takes 128 in a transaction.
+    // Each snapshot needs two operations, and etcd allows 128 per transaction.
     private const int DeletesAtOnce = 60;
 
-    /// <param name="index">Its description, without chunks and write.</param>
+    /// <param name="index">The index entry. This method sets its chunk count and write id.</param>
     public async Task SaveAsync(SnapshotMetadata metadata, Proto.Index index, byte[] bytes, CancellationToken stop)
     {
         var what = $"Saving the snapshot of '{metadata.PersistenceId}' at {metadata.SequenceNr}";
@@ -24,7 +24,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         await PutIndexAsync(what, id, sequenceNr, index, small ? UnsafeByteOperations.UnsafeWrap(bytes) : null, stop);
     }
 
-    /// <summary>Deletes snapshots of one persistence id, and what is left of attempts to save them.</summary>
+    /// <summary>Deletes snapshots of one persistence id, including leftover chunks of failed saves.</summary>
     public async Task DeleteAsync(IEnumerable<IndexedSnapshot> snapshots, CancellationToken stop)
     {
         foreach (var some in snapshots.Chunk(DeletesAtOnce))
@@ -63,7 +63,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
 
             var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
             replaced = now is null ? null : Proto.Index.Parser.ParseFrom(now.Value);
-            // The answer to the first attempt was lost; it was carried out.
+            // An earlier attempt succeeded, but its response was lost.
             if (replaced?.Write == index.Write) return;
             if (onlyChunk is null && answer.Responses[1].ResponseRange.Kvs.Count == 0)
                 throw new EtcdException(EtcdFault.Conflict, $"{what} failed: its chunks were deleted while they were being stored. Save a newer snapshot.");

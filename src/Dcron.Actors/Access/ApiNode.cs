@@ -5,10 +5,10 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Access;
 
 /// <summary>A node that has a copy of the tokens.</summary>
-/// <param name="Address">As the senders of its messages have it here: that of this very node has no host.</param>
+/// <param name="Address">The address as it appears in message senders. The local node's has no host.</param>
 internal sealed record ApiNode(string Name, Address Address, ICanTell Follower)
 {
-    /// <summary>Reachable or not.</summary>
+    /// <summary>Lists all API nodes, including unreachable ones.</summary>
     public static IReadOnlyList<ApiNode> AllOf(ActorSystem system)
     {
         var cluster = Cluster.Get(system);

@@ -10,10 +10,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>
-/// Keeps API tokens and sessions, and tells them to every api node; whoever changes one is answered when these have confirmed. The scheduler
-/// starts it with the first message for it, so a cluster without tokens has nothing of it in its journal. When it dies, uses of the last hour are forgotten.
-/// </summary>
+/// <summary>Stores API tokens and sessions and replicates them to every API node. A change is answered once the nodes confirm it. The actor starts on its first message, so a cluster without tokens journals nothing for it. A crash loses up to an hour of last-use times.</summary>
 internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyList<ApiNode>> apiNodes, TimeProvider clock)
     : ClusterStateActor("access", term, clock)
 {
@@ -62,7 +59,7 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
         }
     }
 
-    // The node that sends it may have been cut off when the token was revoked.
+    // Validate the caller again: the sending node may have been partitioned when the token was revoked.
     private void Pass(OnBehalf asked)
     {
         if (book.WhyNot(asked.Caller, Clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
@@ -79,7 +76,7 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
         }
         else if (entry is null)
         {
-            // It may repeat a revocation that some node has not confirmed.
+            // The command may repeat a revocation that a node has not confirmed.
             TellAll(asker, answer);
         }
         else
@@ -99,7 +96,7 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
     private void Follow(FollowTokens follow)
     {
         Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : book.Whole, sharedKey));
-        // A copy that is ahead is from before the journal was restored, and has taken nothing.
+        // A higher version predates a journal restore. That copy ignored the update, so it confirms nothing.
         foreach (var one in waiting.Where(one => one.Version <= follow.Version && follow.Version <= version))
             one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
         AnswerConfirmed();
@@ -120,7 +117,7 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
 
     private AccessToken WithLastUse(AccessToken token) => used.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
 
-    // A node that misses this asks by itself within a second.
+    // A node that misses this update polls for it within a second.
     private void TellAll(IActorRef asker, TokenAnswer answer)
     {
         var (nodes, told) = (apiNodes(), new TokensUpdate(version, book.Whole, sharedKey));

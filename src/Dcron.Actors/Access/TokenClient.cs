@@ -4,7 +4,7 @@ using Dcron.Core.Access;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>The way to the keeper of tokens. Every call ends in an answer or a <see cref="SchedulerUnavailableException"/>.</summary>
+/// <summary>The client of the token actor. Every call returns a response or throws <see cref="SchedulerUnavailableException"/>.</summary>
 public interface ITokenClient
 {
     Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel);

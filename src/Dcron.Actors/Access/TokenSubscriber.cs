@@ -4,14 +4,14 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change; one on every api node. It has no state of its own.</summary>
+/// <summary>Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change. Stateless, and runs on every API node.</summary>
 public sealed class TokenSubscriber : UntypedActor
 {
     public const string Name = "tokens";
 
     private static readonly TimeSpan AskEvery = TimeSpan.FromSeconds(1);
 
-    // Without a scheduler questions pile up in its proxy, and the next one answers each with all tokens.
+    // Without a scheduler, polls queue up in its proxy, and the next scheduler answers each with all tokens.
     private static readonly TimeSpan AskUnansweredEvery = TimeSpan.FromSeconds(5);
 
     private readonly TokenCopy copy;
@@ -20,7 +20,7 @@ public sealed class TokenSubscriber : UntypedActor
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
 
-    /// <param name="asks">False where nobody is asked for a token: then it speaks only when it is spoken to.</param>
+    /// <param name="asks">False if authentication is disabled. The actor then only responds to pushed updates.</param>
     public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool asks, TimeProvider clock)
     {
         (this.copy, this.scheduler, this.asks, this.clock) = (copy, scheduler, asks, clock);

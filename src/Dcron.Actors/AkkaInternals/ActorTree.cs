@@ -5,7 +5,7 @@ namespace Dcron.Actors.AkkaInternals;
 /// <summary>An actor with its descendants. Only Akka's internal actor cells know an actor's children and the length of its mailbox.</summary>
 public sealed record ActorTree(string Name, Type? Type, int PendingMessages, IEnumerable<ActorTree> Children)
 {
-    /// <summary>From /user down. Children are read when they are enumerated.</summary>
+    /// <summary>Returns the tree under /user. Children are read lazily.</summary>
     public static ActorTree Of(ActorSystem system) => Of((ActorRefWithCell)((ExtendedActorSystem)system).Guardian);
 
     private static ActorTree Of(ActorRefWithCell actor) =>

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>Stands in for an actor beyond a link: what it is told goes to a function, on the teller's thread. It never leaves its node.</summary>
+/// <summary>A local proxy for an actor across a link. It passes each message to a callback on the sender's thread, and never leaves its node.</summary>
 internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> pass) : MinimalActorRef
 {
     public override ActorPath Path => path;

@@ -4,10 +4,7 @@ using Akka.Cluster;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>
-/// Who does not hear whom, as gossip has it. Akka tells it to subscribers of all cluster events, in an event whose type is its own: this is
-/// the only place that looks inside. <c>ReachabilitySpec</c> fails where a newer Akka has another one.
-/// </summary>
+/// <summary>Reads from gossip which members cannot reach which. Akka publishes this to cluster event subscribers in an internal event type, which only this class reflects on. <c>ReachabilitySpec</c> fails if a newer Akka changes it.</summary>
 internal static class Reachability
 {
     private static readonly Type Changed =
@@ -20,7 +17,7 @@ internal static class Reachability
     private static readonly PropertyInfo Subject = PropertyOf(Record, "Subject");
     private static readonly PropertyInfo Status = PropertyOf(Record, "Status");
 
-    /// <summary>What an event says of it; null: it speaks of something else.</summary>
+    /// <summary>Returns the unreachable pairs in an event, or null for other event types.</summary>
     public static IReadOnlyList<Unheard>? ReadFrom(ClusterEvent.IClusterDomainEvent e)
     {
         if (!Changed.IsInstanceOfType(e)) return null;
@@ -39,5 +36,5 @@ internal static class Reachability
             + "Use the version that dcrond was built with.");
 }
 
-/// <summary><paramref name="By"/> gets no answer from <paramref name="Of"/>.</summary>
+/// <summary>An observer that gets no response from a subject.</summary>
 internal readonly record struct Unheard(UniqueAddress By, UniqueAddress Of);

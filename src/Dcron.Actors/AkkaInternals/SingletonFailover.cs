@@ -5,16 +5,12 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>
-/// Hands the scheduler on as soon as its node is down. Akka's singleton waits until that node is removed, which takes every member to be heard:
-/// one silent executor would keep the cluster without a scheduler. Where the list rules, that wait protects nothing: who is out is in the store
-/// before it is in gossip, no term begins off the list, and the journal refuses the writes of an earlier one.
-/// </summary>
-/// <param name="managerPath">Of the singleton's manager on this node, which is told only after <see cref="MembershipMode"/> that hold.</param>
-/// <param name="proxyPath">Of its proxy on this node.</param>
+/// <summary>Fails the scheduler over as soon as its node is downed. Akka's singleton waits for removal, which needs every member to be reachable, so one unresponsive executor would leave the cluster without a scheduler. With a membership table that wait is unnecessary: a removal is stored before it is gossiped, only a listed node can begin a term, and the journal rejects writes from earlier terms.</summary>
+/// <param name="managerPath">The path of the local singleton manager. It is notified only while <see cref="MembershipMode"/> says that the membership table applies.</param>
+/// <param name="proxyPath">The path of the local singleton proxy.</param>
 internal sealed class SingletonFailover(string managerPath, string proxyPath) : UntypedActor
 {
-    // The manager leaves it to its first child, which has no name, to know who is oldest. SingletonFailoverSpec fails should Akka change that.
+    // The manager's first, unnamed child tracks the oldest member. SingletonFailoverSpec fails if Akka changes that.
     private const string OldestWatch = "$a";
 
     private readonly Cluster cluster = Cluster.Get(Context.System);

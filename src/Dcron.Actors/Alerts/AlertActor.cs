@@ -11,11 +11,8 @@ using Dcron.Core.Health;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>
-/// Keeps the book of alerts, and has its messages sent; the scheduler runs it, even without channels. An alert is in the journal with the
-/// trouble that it begins or ends, and each try before it is made. When it dies, the next one looks at all jobs anew and sends what is owed.
-/// </summary>
-/// <param name="since">When the term began: the first book raises no alerts for what happened before.</param>
+/// <summary>Owns the alert state and sends notifications. The scheduler runs it even without channels. An alert is journaled with the incident that it opens or resolves, and each delivery attempt is journaled before it is made. After a crash, the next instance re-evaluates all jobs and sends pending notifications.</summary>
+/// <param name="since">The start of the term. If there is no alert state yet, earlier events raise no alerts.</param>
 internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
     : ClusterStateActor("alerts", term, clock)
 {
@@ -83,7 +80,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
             case AcknowledgeAlerts m: Answer(AlertControls.Decide(book, m), Sender); break;
             case AddSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
             case RemoveSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
-            // An evaluation that is under way may have read the output already.
+            // A running evaluation may already have read the output.
             case DeleteAlertOutput when looking: Stash.Stash(); break;
             case DeleteAlertOutput m: DeleteOutput(m, Sender); break;
             case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
@@ -114,7 +111,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         Write(isDue ? Reminders.Due(book, Policy, Clock.Now()) : new AlertEntry(), RaiseStalls);
     }
 
-    // Not through the lookout, which waits for partitions that may be the very ones that are stuck.
+    // Bypasses the evaluator, which waits for partitions that may be the stalled ones.
     private void RaiseStalls()
     {
         var found = stalls is null ? new AlertEntry() : ClusterIncidents.JudgeStalls(book.Watches, stalls, Clock.Now());
@@ -126,7 +123,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         });
     }
 
-    // Whether it is told already is asked only then: the look that is under way may end the trouble.
+    // Check for an open incident only when the update is applied, because the running evaluation may resolve it.
     private void Hear(JobsToEvaluate news) => forLookout.Add(() =>
     {
         foreach (var (job, setback) in news.Jobs)

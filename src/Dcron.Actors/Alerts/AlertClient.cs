@@ -4,10 +4,10 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>The way to the keeper of alerts.</summary>
+/// <summary>The client of the alert actor.</summary>
 public interface IAlertClient
 {
-    /// <exception cref="SchedulerUnavailableException">It did not answer in time.</exception>
+    /// <exception cref="SchedulerUnavailableException">The scheduler did not respond in time.</exception>
     Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel);
 }
 

@@ -9,10 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>
-/// Finds what has changed, for the keeper of alerts. It looks at jobs of which there is news, and in turn at those that are in trouble or have
-/// expectations; at no other. It is used by one at a time, and a look that fails loses nothing.
-/// </summary>
+/// <summary>Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with open incidents or SLAs. Not thread-safe. A failed evaluation loses no input.</summary>
 internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
 {
     private const int NewsInLook = 250, TurnsInLook = 2000, ReadsAtOnce = 8;
@@ -22,7 +19,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     // An alert without its output is better than none.
     private static readonly TimeSpan HistoryWithin = TimeSpan.FromSeconds(8);
 
-    // A partition that has just begun does not know what has started until the executors have told it.
+    // A newly started partition does not know which attempts have started until the executors report.
     private static readonly TimeSpan LedgersWithin = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan FloorBehind = TimeSpan.FromHours(1);
@@ -34,10 +31,10 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private readonly Queue<JobId> urgent = [];
     private readonly Queue<JobId> turns = [];
 
-    // The end of an upload may bring no news, so these get turns until then.
+    // An upload may finish without an event, so these jobs are evaluated periodically until then.
     private readonly HashSet<JobId> catchingUp = [];
 
-    // Among the jobs of the current evaluation.
+    // The shell jobs in the current evaluation.
     private HashSet<JobId> shellJobs = [];
     private DateTimeOffset startsKnownAt;
     private DateTimeOffset nodesAt;
@@ -45,7 +42,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     public bool IsBehind => urgent.Count >= NewsInLook;
 
-    /// <summary>The partition has begun anew, and its last news may never have left it.</summary>
+    /// <summary>Schedules a scan of a restarted partition, whose last events may not have been sent.</summary>
     public void Rescan(int partition) => unscanned.Add(partition);
 
     public void Note(JobId job, Setback? setback)
@@ -56,7 +53,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     public async Task<AlertEntry> LookAsync(ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, CancellationToken cancel)
     {
-        // A floor that was set under a wrong clock would hide every result until then.
+        // A floor set under a wrong clock would hide every result until that time.
         var isSetBack = floor > clock.Now();
         if (isSetBack) floor = clock.Now() - ClockResets.Tolerance;
         await ScanAsync(floor, cancel);
@@ -148,7 +145,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             output = string.Concat(written.Select(part => part.Text));
         }
 
-        // Only a command that exited has written its own cause. What a timeout interrupted, or a server answered, is no diagnosis.
+        // Only the output of a command that exited explains the failure. Output cut off by a timeout, or an HTTP response, does not.
         var hasExited = attempt.Result?.Outcome == Outcome.Failed && shellJobs.Contains(run.Id.Job);
         return AlertWords.WithOutput(alert with { Node = attempt.Id.Node }, output, alerting.Policy.OutputLines, hasExited);
     }
@@ -166,7 +163,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
-                // That the history does not answer is an alert of its own.
+                // An unresponsive history raises its own alert.
             }
         });
     }

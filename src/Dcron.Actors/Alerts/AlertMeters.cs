@@ -3,7 +3,7 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>What a node has told, and for as long as it keeps the book of alerts, how that stands.</summary>
+/// <summary>Metrics for a node's notifications and, while it runs the alert actor, for the alert state.</summary>
 public sealed class AlertMeters : IDisposable
 {
     private static readonly Meter Counters = new("Dcron.Alerts");

@@ -4,9 +4,9 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>What a node gives its scheduler so that people are told.</summary>
+/// <summary>The dependencies that a node's scheduler needs to send notifications.</summary>
 /// <param name="Sender">Returns the sender for the current settings.</param>
-/// <param name="Client">Asked for once the actor system is up.</param>
+/// <param name="Client">Returns the client. Called only after the actor system has started.</param>
 public sealed record Alerting(Reloadable<AlertPolicy> Policies, Func<IAlertSender> Sender, Func<IDcronClient> Client)
 {
     public AlertPolicy Policy => Policies.Value;
@@ -14,9 +14,9 @@ public sealed record Alerting(Reloadable<AlertPolicy> Policies, Func<IAlertSende
     public bool HasChannels => !Policy.Channels.IsEmpty;
 }
 
-/// <summary>Brings messages to their channels.</summary>
+/// <summary>Delivers notifications to their channels.</summary>
 public interface IAlertSender
 {
-    /// <summary>One try, which has a deadline. What goes wrong is in the receipt.</summary>
+    /// <summary>Makes one delivery attempt, with a timeout. Failures are reported in the receipt.</summary>
     Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel);
 }

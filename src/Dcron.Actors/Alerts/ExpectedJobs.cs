@@ -7,12 +7,12 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>The jobs of which something is expected, and what is needed to judge that: their last runs, and what was due before their deadline.</summary>
+/// <summary>Tracks jobs with SLAs and caches the data to evaluate them: recent runs, and the due time that must finish by the deadline.</summary>
 internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronClient> client)
 {
     private const int ReadsInLook = 50;
 
-    // No event tells a job that an upstream job was edited.
+    // Editing an upstream job raises no event for its dependents, so poll its time zone.
     private static readonly TimeSpan ZoneEvery = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<JobId, Known> jobs = [];
@@ -21,7 +21,7 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
 
     public void Forget(JobId job) => jobs.Remove(job);
 
-    /// <summary>Reads the history of those that have ended since it was last read; who has waited longest goes first.</summary>
+    /// <summary>Creates history reads for jobs that have finished a run since their last read, least recently read first.</summary>
     public IEnumerable<Func<CancellationToken, Task>> Reads(IEnumerable<JobAlertFacts> sights, DateTimeOffset now) =>
         sights.Where(job => job.Definition.Expect is not { StartsWithin: null, RunsAtMost: null, RunsAtLeast: null })
             .Select(job => (Job: job, Known: KnownOf(job.Name)))
@@ -58,7 +58,7 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     private async Task ReadAsync(JobAlertFacts job, Known known, DateTimeOffset now, CancellationToken cancel)
     {
         known.ReadAt = now;
-        // The list begins with those that are open, and not all others are successes.
+        // Read extra: the list begins with open executions, and some finished ones are failures.
         var page = await client().ListExecutionsAsync(job.Name, null, job.Runs.Length + (2 * ExpectationRules.LearntFrom), cancel);
         var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));
         known.Ended = [.. ended.Select(run => RunTimes.Of(run, job.Definition, now))];
@@ -81,7 +81,7 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     {
         public ImmutableArray<RunTimes> Ended { get; set; } = [];
 
-        /// <summary>The job's latest end when <see cref="Ended"/> was read.</summary>
+        /// <summary>The job's latest result when <see cref="Ended"/> was read.</summary>
         public LastOutcome? Through { get; set; }
         public DateTimeOffset ReadAt { get; set; }
         public string? Zone { get; set; }

@@ -8,17 +8,17 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>Asks the partitions of this node's scheduler how jobs stand. They answer between two rounds, from what is durable.</summary>
+/// <summary>Queries job state from the local scheduler's partitions. They answer between rounds, from persisted state.</summary>
 internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
 {
-    // Little enough that what is due does not wait for it.
+    // Small enough that a scan does not delay due jobs.
     private const int ScanAtOnce = 2000;
 
     private const int MaxDownstream = 20;
 
     public int Partitions => partitions.Count;
 
-    /// <summary>Those of them that exist, with their open runs.</summary>
+    /// <summary>Reads the facts of the given jobs, including open runs. Omits jobs that do not exist.</summary>
     public async Task<Dictionary<JobId, JobAlertFacts>> ReadAsync(IEnumerable<JobId> jobs, CancellationToken cancel)
     {
         var parts = await Task.WhenAll(jobs.Distinct().GroupBy(job => job.PartitionOf(partitions.Count)).Select(part => AskAsync(
@@ -28,7 +28,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         return parts.SelectMany(part => part).ToDictionary(job => job.Name);
     }
 
-    /// <summary>The jobs of a partition of which something is expected, or for which something has gone wrong since then.</summary>
+    /// <summary>Lists a partition's jobs that have an SLA, or a problem since the given time.</summary>
     public async Task<List<JobId>> ScanAsync(int index, DateTimeOffset since, CancellationToken cancel)
     {
         List<JobId> found = [];
@@ -45,7 +45,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         }
     }
 
-    /// <summary>The jobs whose trouble causes no event: they are not running, or have an attempt that runs far too long.</summary>
+    /// <summary>Finds jobs whose problem raises no event: they are not running, or have an attempt that runs far too long.</summary>
     public async Task<IEnumerable<JobId>> StuckAsync(CancellationToken cancel)
     {
         var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, Stuck, cancel)));

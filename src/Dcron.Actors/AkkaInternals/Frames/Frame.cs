@@ -4,43 +4,43 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 
-/// <summary>One frame of Akka's remoting, as far as it matters who sends it.</summary>
+/// <summary>An Akka remoting frame, parsed only as far as needed to check its sender.</summary>
 internal abstract record Frame
 {
-    /// <summary>The first of a connection: the peer says who it is.</summary>
+    /// <summary>The first frame of a connection, which identifies the peer.</summary>
     public sealed record Handshake(NodeProcessId From) : Frame;
 
-    /// <summary>The peer counts this process as dead.</summary>
+    /// <summary>The peer considers this process dead.</summary>
     public sealed record Quarantine : Frame;
 
-    /// <summary>A heartbeat, an acknowledgement or a farewell: it concerns the connection alone.</summary>
+    /// <summary>A heartbeat, acknowledgement or disassociation, which affects only the connection.</summary>
     public sealed record Upkeep : Frame;
 
-    /// <param name="Sender">The path that answers go to; null: there is none.</param>
+    /// <param name="Sender">The reply path, or null if there is none.</param>
     public sealed record Delivery(string? Sender, Content Content) : Frame;
 }
 
 /// <summary>One process at an address.</summary>
 internal sealed record NodeProcessId(Address Address, Incarnation Incarnation);
 
-/// <summary>What a frame brings to an actor; of an actor selection, what is in it.</summary>
-/// <param name="Name">For the log.</param>
+/// <summary>The payload of a frame. An actor selection is unwrapped to its inner message.</summary>
+/// <param name="Name">The name to log.</param>
 internal abstract record Content(string Name)
 {
-    /// <summary>One of Dcron's messages, not read yet.</summary>
+    /// <summary>A Dcron message that is not yet deserialized.</summary>
     public sealed record Message(WireType Row, ReadOnlyMemory<byte> Body) : Content(Row.Type.Name);
 
     public sealed record Join(NodeProcessId Process, IReadOnlyCollection<string> Roles) : Content("Join");
 
-    /// <summary>What Akka says in the name of a member.</summary>
+    /// <summary>An Akka message sent on behalf of a member.</summary>
     public sealed record OfProcess(string Name, NodeProcessId Process) : Content(Name);
 
-    /// <summary>What Akka says in the name of an actor: that it watches, or has ended.</summary>
+    /// <summary>An Akka watch or termination message, sent on behalf of an actor.</summary>
     public sealed record OfActor(string Name, string Path) : Content(Name);
 
-    /// <summary>What Akka says on every node, and that neither orders nor carries anything.</summary>
+    /// <summary>An Akka message that every node sends, with no command or payload.</summary>
     public sealed record Routine(string Name) : Content(Name);
 
-    /// <summary>All else: what ends or creates actors, hands over a singleton, carries another message, or is not known.</summary>
+    /// <summary>Any other message: one that stops or creates actors, hands over a singleton, wraps another message, or is unknown.</summary>
     public sealed record Other(string Name) : Content(Name);
 }

@@ -4,14 +4,14 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 
-/// <summary>Akka's handle of a connection, with frames as plain bytes in place of Protobuf's.</summary>
+/// <summary>An Akka association handle that exposes frames as plain bytes instead of Protobuf byte strings.</summary>
 internal abstract class FrameHandle(Address local, Address remote) : AssociationHandle(local, remote)
 {
     public sealed override bool Write(ByteString payload) => TrySend(payload.Memory);
 
-    /// <summary>False: it was not taken, and Akka offers it again.</summary>
+    /// <summary>Returns false if the frame was not accepted, in which case Akka retries it.</summary>
     protected abstract bool TrySend(ReadOnlyMemory<byte> frame);
 
-    /// <param name="frame">Is Akka's from now on: it is not copied.</param>
+    /// <param name="frame">Not copied. Akka takes ownership of the array.</param>
     protected static InboundPayload Received(byte[] frame) => new(UnsafeByteOperations.UnsafeWrap(frame));
 }

@@ -11,7 +11,7 @@ internal static class FrameReader
     private const int Associate = 1;
     private const int Quarantined = 5;
 
-    // Akka's serializers.
+    // The ids of Akka's serializers.
     private const int Cluster = 5;
     private const int Selection = 6;
     private const int PubSub = 9;
@@ -19,7 +19,7 @@ internal static class FrameReader
     private const int Primitive = 17;
     private const int SystemMessage = 22;
 
-    /// <exception cref="InvalidDataException">It is no frame.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a valid frame.</exception>
     public static Frame Read(byte[] bytes)
     {
         try
@@ -38,7 +38,7 @@ internal static class FrameReader
 
     private static Frame Read(Proto.Control control) => control switch
     {
-        // A handshake names the scheme of the transport, before which Akka puts its own.
+        // A handshake has only the transport's scheme, which Akka prefixes with its own.
         { Command: Associate, Handshake: { Origin: { } origin } said } =>
             new Frame.Handshake(new NodeProcessId(Read(origin).WithProtocol($"akka.{origin.Protocol}"), new Incarnation((int)said.Uid))),
         { Command: Associate } => throw NoFrame(),
@@ -62,7 +62,7 @@ internal static class FrameReader
             or "Akka.Cluster.InternalClusterAction+InitJoinNack, Akka.Cluster") => new Content.Routine("InitJoin"),
         (PubSub, "A" or "B") => new Content.Routine("Subscriptions"),
 
-        // How a proxy finds the singleton, and hears of its end.
+        // A proxy uses these messages to find the singleton and to detect its termination.
         (Misc, "ID") when Unwrap(content) is null or { Serializer: Primitive } => new Content.Routine("Identify"),
         (SystemMessage, "Akka.Dispatch.SysMsg.Watch, Akka" or "Akka.Dispatch.SysMsg.Unwatch, Akka") =>
             new Content.OfActor("Watch", Proto.Watching.Parser.ParseFrom(content.Body).Watcher?.Path ?? ""),
