@@ -95,7 +95,10 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
     {
         if (response.CompactRevision > 0) return new WatchNews(WatchNews.Kind.Compacted, []);
         if (response.Canceled) throw new RpcException(new Status(CodeOf(response.CancelReason), response.CancelReason));
-        (pause, isBroken, isTokenNew) = (FirstPause, Healed(), false);
+        LogRecovery();
+        pause = FirstPause;
+        isBroken = false;
+        isTokenNew = false;
         if (response.Created) return new WatchNews(WatchNews.Kind.Opened, []);
 
         // A response without events is a progress notification. Tracking it avoids resuming from a compacted revision.
@@ -104,10 +107,9 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         return new WatchNews(WatchNews.Kind.Changed, [.. response.Events.Select(e => e.Kv)]);
     }
 
-    private bool Healed()
+    private void LogRecovery()
     {
         if (isBroken) log.Info("{0} resumed on etcd at {1}", what, endpoint);
-        return false;
     }
 
     private async Task RestAsync(RpcException e, CancellationToken stop)
@@ -130,8 +132,10 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
     }
 
-    private static StatusCode CodeOf(string reason) =>
-        reason.Contains("permission denied", StringComparison.Ordinal) ? StatusCode.PermissionDenied
-        : reason.Contains("auth", StringComparison.Ordinal) ? StatusCode.Unauthenticated
-        : StatusCode.Unavailable;
+    private static StatusCode CodeOf(string reason)
+    {
+        if (reason.Contains("permission denied", StringComparison.Ordinal)) return StatusCode.PermissionDenied;
+        if (reason.Contains("auth", StringComparison.Ordinal)) return StatusCode.Unauthenticated;
+        return StatusCode.Unavailable;
+    }
 }

@@ -78,7 +78,10 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         for (var i = 0; i < NewsInLook && urgent.TryDequeue(out var job); i++) news.Remove(job);
         for (var i = 0; i < TurnsInLook && turns.Count > 0; i++) turns.Dequeue();
         var isThrough = urgent.Count == 0 && turns.Count == 0;
-        return entry.WithExplained([.. alerts]) with { Floor = isSetBack ? floor : isThrough && now - floor > 2 * FloorBehind ? now - FloorBehind : null };
+        DateTimeOffset? newFloor = null;
+        if (isSetBack) newFloor = floor;
+        else if (isThrough && now - floor > 2 * FloorBehind) newFloor = now - FloorBehind;
+        return entry.WithExplained([.. alerts]) with { Floor = newFloor };
 
         Func<CancellationToken, Task> Explaining(int i) => async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
     }

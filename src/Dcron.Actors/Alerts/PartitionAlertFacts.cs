@@ -79,24 +79,28 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ? null
             : job.Counters.Durations;
 
-    public static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+    public static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now)
     {
-        IsPaused = job.Pause is not null,
-        AutomaticPause = job.Pause is { IsAutomatic: true } ? job.Pause : null,
-        ReachesThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
-        Open = [.. job.Open.Select(open => open.Id)],
-        OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
-        FirstUnreported = job.Pause is null && partition.Quarantine.FaultOf(job.Name) is null
-            ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
-            : null,
-        Downstream = Downstream(job.Name, partition),
-        Durations = DurationsOf(job, partition),
-        Problem = partition.Outcomes.ProblemOf(job, now),
-        IsSettled = partition.Outcomes.IsSettled,
-        Runs = (job.Definition.Expect == Expectations.None && DurationsOf(job, partition) is null) || partition.Quarantine.FaultOf(job.Name) is not null
-            ? []
-            : [.. JobViews.OpenOf(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.Of(open, job.Definition, now))],
-    };
+        var isQuarantined = partition.Quarantine.FaultOf(job.Name) is not null;
+        var durations = DurationsOf(job, partition);
+        var needsRuns = !isQuarantined && (job.Definition.Expect != Expectations.None || durations is not null);
+        return new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+        {
+            IsPaused = job.Pause is not null,
+            AutomaticPause = job.Pause is { IsAutomatic: true } ? job.Pause : null,
+            ReachesThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
+            Open = [.. job.Open.Select(open => open.Id)],
+            OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
+            FirstUnreported = job.Pause is null && !isQuarantined ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt) : null,
+            Downstream = Downstream(job.Name, partition),
+            Durations = durations,
+            Problem = partition.Outcomes.ProblemOf(job, now),
+            IsSettled = partition.Outcomes.IsSettled,
+            Runs = needsRuns
+                ? [.. JobViews.OpenOf(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.Of(open, job.Definition, now))]
+                : [],
+        };
+    }
 
     private static ImmutableArray<string> Downstream(JobId job, Partition partition)
     {
