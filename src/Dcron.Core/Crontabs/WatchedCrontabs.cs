@@ -5,15 +5,15 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Everything that a node's watched crontabs define at one moment.</summary>
-/// <param name="Lines">With distinct job names.</param>
-/// <param name="Problems">For the log and <c>dcron doctor</c>. Each starts with its file and line, if it has them.</param>
+/// <summary>A snapshot of everything that a node's watched crontabs define.</summary>
+/// <param name="Lines">The lines, each with a distinct job name.</param>
+/// <param name="Problems">Messages for the log and <c>dcron doctor</c>. Each starts with its file and line, if known.</param>
 public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, ImmutableArray<string> Problems)
 {
-    /// <summary>Per node. With <see cref="MaxBytes"/>, it keeps a node's declaration within one message.</summary>
+    /// <summary>The line limit per node. With <see cref="MaxBytes"/>, it keeps a node's declaration within one message.</summary>
     public const int MaxLines = 2000;
 
-    /// <summary>Per node, for the UTF-8 text of paths, schedules, commands and labels together.</summary>
+    /// <summary>The limit per node for the total UTF-8 size of paths, schedules, commands and labels.</summary>
     public const int MaxBytes = 1024 * 1024;
 
     public static readonly WatchedCrontabs None = new([], []);
@@ -26,7 +26,7 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 
-    /// <summary>The <c>@reboot</c> lines to start now. The marker of this boot is written, so no later scan lists them again.</summary>
+    /// <summary>The <c>@reboot</c> lines to start now. The boot marker is already written, so later scans omit them.</summary>
     public ImmutableArray<JobId> RebootLines { get; init; } = [];
 
     /// <summary>A cron daemon has run since this node last held cron's lock, so it may have started recent due times.</summary>
@@ -55,6 +55,6 @@ public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
 public interface ICrontabWatcher : IDisposable
 {
     /// <summary>Blocks on files and account lookups. It is called about once a second, never concurrently.</summary>
-    /// <returns>Null: nothing has changed since the last result, or no complete result exists yet.</returns>
+    /// <returns>Null if nothing has changed since the last result, or no complete result exists yet.</returns>
     WatchedCrontabs? Scan();
 }

@@ -8,8 +8,8 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>A valid line of a watched crontab, before it has a job name.</summary>
-/// <param name="Entries">Several if <c>once</c> lines differ only in their schedule.</param>
-/// <param name="Name">From <c># dcron: name=</c>, else from <c>#Ansible:</c>.</param>
+/// <param name="Entries">The source lines. There are several if <c>once</c> lines differ only in their schedule.</param>
+/// <param name="Name">The name from <c># dcron: name=</c>, or else from <c>#Ansible:</c>.</param>
 internal sealed record WatchedEntry(
     int Line, ImmutableArray<CrontabEntry> Entries, ShellWork Work, string? TimeZone, CrontabDirectives Directives, string? Name)
 {
@@ -39,7 +39,7 @@ internal sealed record WatchedEntry(
     public static string Hash(params string?[] parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))).AsSpan(0, 16));
 
-    /// <summary>Null: the joined schedule is too long.</summary>
+    /// <summary>Builds the line's job. Null if the joined schedule is too long.</summary>
     public WatchedLine? Define(WatchedFile file, KnownLine identity)
     {
         // H and ~ depend on the job name, which is equal on all nodes for a once line.

@@ -3,24 +3,24 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>A watched crontab, and everything besides its content that decides what its lines mean.</summary>
+/// <summary>A watched crontab, with the settings that determine how its lines are interpreted.</summary>
 public sealed record WatchedFile(string Path, string Node)
 {
     public const int MaxBytes = 1024 * 1024;
 
-    /// <summary>For the crontab of any user but root.</summary>
+    /// <summary>The job limit for the crontab of a non-root user.</summary>
     public const int MaxJobsPerUser = 1000;
 
-    /// <summary>The owner of a user crontab; null: it is a system crontab.</summary>
+    /// <summary>The owner of a user crontab, or null for a system crontab.</summary>
     public string? Account { get; init; }
 
-    /// <summary>It may set labels and name secrets.</summary>
+    /// <summary>Whether the crontab belongs to root, and may therefore set labels and refer to secrets.</summary>
     public bool IsRoots { get; init; }
 
-    /// <summary>The file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to ignore a file do not apply.</summary>
+    /// <summary>Whether this is the file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to ignore a file do not apply.</summary>
     public bool IsStandalone { get; init; }
 
-    /// <summary>The machine's zone; null: UTC.</summary>
+    /// <summary>The machine's time zone, or null for UTC.</summary>
     public string? TimeZone { get; init; }
 
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
@@ -32,25 +32,25 @@ public sealed record WatchedFile(string Path, string Node)
     public bool Pam { get; init; }
 }
 
-/// <summary>One reading of a watched crontab.</summary>
-/// <param name="Notes">They quote neither variables nor commands, because viewers see them. Their <c>Text</c> is empty.</param>
-/// <param name="Memory">For the next reading of the same file.</param>
-/// <param name="IsIgnored">cron would ignore the file, and it was never valid, so it has no lines.</param>
+/// <summary>The result of parsing a watched crontab.</summary>
+/// <param name="Notes">Errors and warnings. Viewers see them, so they quote no variables or commands, and their <c>Text</c> is empty.</param>
+/// <param name="Memory">The state to pass to the next read of the same file.</param>
+/// <param name="IsIgnored">Whether the result has no lines because cron would ignore the file and it was never valid.</param>
 public sealed record WatchedReading(ImmutableArray<WatchedLine> Lines, ImmutableArray<CrontabNote> Notes, WatchedMemory Memory, bool IsIgnored)
 {
-    /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but are no problem of the node.</summary>
+    /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node problems.</summary>
     public ImmutableArray<CrontabNote> Hints { get; init; } = [];
 }
 
-/// <summary>What a node stores about one file, so that its jobs keep their names across edits and restarts.</summary>
-/// <param name="BrokenLines">A hash of the lines with errors; empty: there are none.</param>
+/// <summary>The state that a node stores per file, so that jobs keep their names across edits and restarts.</summary>
+/// <param name="BrokenLines">A hash of the lines with errors, or empty if there are none.</param>
 public sealed record WatchedMemory(bool WasValid, string BrokenLines, IReadOnlyList<KnownLine> Lines)
 {
     public static readonly WatchedMemory None = new(false, "", []);
 }
 
-/// <summary>A job of the previous reading. Schedule, command and program are hashes, and are empty if the key follows from the line alone.</summary>
-/// <param name="IsBroken">Its line probably has an error now. The job does not run, and is not deleted.</param>
+/// <summary>A job from the previous read. Schedule, command and program are hashes, which are empty if the line alone determines the key.</summary>
+/// <param name="IsBroken">Whether the job's line probably contains an error. The job does not run, but is not deleted.</param>
 public sealed record KnownLine(string Account, string Key, string Slug, bool IsOnce, string Schedule, string Command, string Program, bool IsBroken)
 {
     public JobId NameIn(WatchedFile file) => WatchedNames.Of(

@@ -2,7 +2,7 @@ using static Dcron.Core.Crontabs.WatchedEntry;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>Decides which job each line of a watched crontab is. Line numbers never count.</summary>
+/// <summary>Assigns a stable job identity to each line of a watched crontab, regardless of line numbers.</summary>
 internal static class WatchedIdentity
 {
     /// <summary>Joins the <c>once</c> lines that differ only in their schedule.</summary>
@@ -36,7 +36,7 @@ internal static class WatchedIdentity
         return lines;
     }
 
-    // Without IsRoots, alice's own crontab could join a once line that root wrote for her in /etc/cron.d/alice.
+    // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in /etc/cron.d/alice.
     private static string BasisOf(WatchedEntry entry, WatchedFile file) => Hash(
         entry.Directives.IsOnce ? $"once {(file.IsRoots ? "root" : "user")} {file.Group}" : "plain",
         entry.Name is { } name ? $"name {name}" : $"command {entry.Command}");
@@ -49,7 +49,7 @@ internal static class WatchedIdentity
         return line with { Schedule = Hash(entry.Schedule), Command = Hash(entry.Command), Program = Hash(slug) };
     }
 
-    // Equal lines pair in the order of the file.
+    // Equal lines are paired in file order.
     private static void Match(KnownLine[] lines, List<KnownLine> free, Func<KnownLine, string> by, bool mustBeUnique)
     {
         var candidates = free.ToLookup(line => (line.Account, by(line)));

@@ -5,10 +5,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Names of watched jobs: a readable part, and a suffix that binds the name to node, file and account. The hash is cryptographic, so that
-/// nobody can write a line that gets another line's name. These names must never change.
-/// </summary>
+/// <summary>Builds the names of watched jobs: a readable slug, and a suffix that binds the name to its node, file and account. The hash is cryptographic, so a line cannot be crafted to get another line's name. These names must never change.</summary>
 public static class WatchedNames
 {
     public const int MaxSlug = JobId.MaxLength - SuffixLength - 1;
@@ -22,7 +19,7 @@ public static class WatchedNames
     /// <summary>The name of a watched job without its hash. Users may type it instead.</summary>
     public static string ShortOf(string name) => name[..Math.Max(0, name.Length - SuffixLength - 1)];
 
-    /// <summary>Whether the job's name follows from its source and account.</summary>
+    /// <summary>Whether the job's name suffix matches its source and account.</summary>
     public static bool IsValid(JobDefinition job) => job is { Crontab: { Nodes.IsEmpty: false } source, Work: ShellWork { User: { } account } }
         && job.Name.Value.EndsWith($"-{Suffix(source, account)}", StringComparison.Ordinal);
 

@@ -9,13 +9,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// One pass over a watched crontab. It shares the import's parsers for entries, times, variables and commands, but guesses nothing: a line
-/// means what it means to Debian's cron.
-/// </summary>
+/// <summary>Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted as Debian's cron would.</summary>
 internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<string, bool> accountExists)
 {
-    // Debian's limits. Its count of lines allows for the header that the crontab command writes.
+    // Debian's limits. The line limit includes the header that the crontab command writes.
     private const int MaxCommandBytes = 998;
     private const int MaxFileLines = 10_003;
 
@@ -33,7 +30,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     private int number;
     private int? zoneVariableLine;
 
-    // Of the present line. It explains the error that they cause.
+    // Set if the current line has extra time fields, to explain the error that they cause.
     private string? extraFields;
 
     private CrontabComments Comments => field ??= new(file, Note);
@@ -109,7 +106,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         // cron also trims inside the quotes, and then removes a second pair.
         value = value.TrimEnd(' ', '\t');
         if (value is ['"', .., '"'] or ['\'', .., '\'']) value = value[1..^1];
-        // A broken value stays as it is written: without the variable, "rm -r $DIR/*" would do more harm.
+        // Keep a malformed value as written: without the variable, "rm -r $DIR/*" would do more harm.
         if (name.Length > 0) variables = variables.SetItem(name, wrong is null ? value : written);
         if (!file.IsRoots && value.Contains(SecretReferences.Opening, StringComparison.Ordinal))
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
@@ -133,7 +130,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         return ((isCronSpelling || !IsStrict) && ScheduleParser.TryParse(entry.Schedule, zone, AnyName, out _, out _))
             || Reject("bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s");
 
-        // Never a problem of the node, because "*/60" runs hourly, as it is meant to. A random value is known only with the job's name.
+        // Only a hint, because "*/60" runs hourly as intended. Random ranges are skipped, since their value depends on the job's name.
         void Remark(string message)
         {
             if (!entry.Schedule.Contains('~')) hints.Add(new CrontabNote(number, CrontabSeverity.Warning, message, ""));
@@ -156,7 +153,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         if (entry.User is { } user && !accountExists(user))
         {
             Reject("bad username: the user after the schedule does not exist, or the lookup failed");
-            // An unreachable directory server looks the same. Each launch looks the user up again.
+            // An unreachable directory server also fails the lookup, so keep known users. Each launch looks the user up again.
             if (!memory.Lines.Any(known => known.Account == user)) return false;
         }
 
@@ -223,7 +220,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
             known.Add(identity);
         }
 
-        // A job that disappears in the edit that breaks a line is probably that line.
+        // If an edit both breaks a line and removes a job, that job is probably the broken line.
         var broken = brokenLines.Count == 0 ? "" : WatchedEntry.Hash([.. brokenLines]);
         var present = known.Select(line => (line.Account, line.Key)).ToHashSet();
         var kept = memory.Lines.Where(old => broken.Length > 0 && (old.IsBroken || broken != memory.BrokenLines) && !present.Contains((old.Account, old.Key)));
@@ -232,7 +229,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         return new WatchedReading([.. lines], [.. notes.Distinct().OrderBy(note => note.Line)], next, IsIgnored: false) { Hints = [.. hints.Distinct()] };
     }
 
-    // The trash and earlier revisions are read from documents.
+    // The job must be a valid document, because the trash and earlier revisions are read from documents.
     private static string? InvalidField(JobDefinition job) =>
         JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems) ? null : problems[0].Field;
 
@@ -251,7 +248,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         return false;
     }
 
-    // Lines that cron has run for years must not keep a node in a warning state. No cron has read a standalone file.
+    // Lines that cron has run for years must not keep a node in a warning state. A standalone file never ran under cron, so it gets warnings.
     private void Hint(int line, string message) => (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
 
     private void Warn(string message) => Note(number, CrontabSeverity.Warning, message);

@@ -8,7 +8,7 @@ namespace Dcron.Core.Crontabs;
 /// </summary>
 internal static partial class WatchedSlugs
 {
-    // Up to the next operator, these only prepare or guard the real command.
+    // Commands that only prepare or guard the real one. They are skipped up to the next operator.
     private static readonly HashSet<string> Preparations =
         ["cd", "test", "[", "[[", "command", "which", "export", "set", "ulimit", "umask", "sleep", "true", ":", ".", "source", "for", "exit", "fi", "done"];
 
@@ -23,7 +23,7 @@ internal static partial class WatchedSlugs
         ["node"] = "",
     };
 
-    // Their first argument is a task, which says more than their own name.
+    // The first argument of these programs is a task name, which is more descriptive than the program's.
     private static readonly HashSet<string> TaskRunners = ["rake", "rails", "artisan", "manage.py", "console", "drush", "wp"];
 
     public static string OfName(string name) => JobId.TryOf(name, out _) ? name[..Math.Min(name.Length, WatchedNames.MaxSlug)] : CrontabNames.ToSlug(name);

@@ -3,12 +3,12 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>All calendars of the cluster, as one partition or the keeper of calendars knows them. Does not change; a change is another catalogue.</summary>
+/// <summary>An immutable snapshot of all calendars in the cluster.</summary>
 public sealed class CalendarCatalogue
 {
     public const int MaxCalendars = 300;
 
-    /// <summary>Dates of all calendars together: every partition keeps them all.</summary>
+    /// <summary>The limit on dates across all calendars, because every partition keeps them all.</summary>
     public const int MaxDates = 50_000;
 
     public static readonly CalendarCatalogue Empty = new(0, ImmutableSortedDictionary<CalendarId, CalendarDefinition>.Empty);
@@ -21,7 +21,7 @@ public sealed class CalendarCatalogue
         blackouts = [.. all.Values.Where(c => c.Blackout is not null)];
     }
 
-    /// <summary>Grows with every change.</summary>
+    /// <summary>Increases with every change.</summary>
     public long Version { get; }
 
     public ImmutableSortedDictionary<CalendarId, CalendarDefinition> All { get; }
@@ -29,13 +29,13 @@ public sealed class CalendarCatalogue
     public static CalendarCatalogue Of(long version, IEnumerable<CalendarDefinition> calendars) =>
         new(version, calendars.ToImmutableSortedDictionary(c => c.Name, c => c));
 
-    /// <summary>Null: there is none of that name.</summary>
+    /// <summary>Null if there is no calendar with this name.</summary>
     public CalendarDefinition? Find(CalendarId name) => All.GetValueOrDefault(name);
 
     public CalendarCatalogue With(long version, IEnumerable<CalendarDefinition> put, IEnumerable<CalendarId> deleted) =>
         new(version, All.RemoveRange(deleted).SetItems(put.Select(c => KeyValuePair.Create(c.Name, c))));
 
-    /// <summary>Those that apply to a job: what it names first, then blackouts. A name that is not known applies nothing.</summary>
+    /// <summary>The calendars that apply to a job: those that it names, then blackouts. Unknown names are ignored.</summary>
     public ImmutableArray<CalendarDefinition> AppliedTo(JobDefinition job)
     {
         if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts || job.IsLocal)) return [];
@@ -47,6 +47,6 @@ public sealed class CalendarCatalogue
         return applied.DrainToImmutable();
     }
 
-    /// <summary>The calendars that a job names and that are not here.</summary>
+    /// <summary>The calendars that a job names but that do not exist.</summary>
     public IEnumerable<CalendarId> Missing(JobDefinition job) => job.Calendars.Where(name => !All.ContainsKey(name));
 }

@@ -25,7 +25,7 @@ public sealed record CrontabSource
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
     public required ImmutableArray<string> Nodes { get; init; }
 
-    /// <summary>A plain line: its one node plans it, and the scheduler only mirrors the results. False for <c># dcron: once</c>.</summary>
+    /// <summary>True for a per-node line, which its node plans and the scheduler only mirrors. False for <c># dcron: once</c>.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
     public bool IsLocal { get; init; }
 
@@ -33,6 +33,6 @@ public sealed record CrontabSource
 
     public override int GetHashCode() => HashCode.Combine(Key, Digest);
 
-    /// <summary>Such as <c>/etc/cron.d/php:3 on web1</c>.</summary>
+    /// <summary>Formats the source like <c>/etc/cron.d/php:3 on web1</c>.</summary>
     public override string ToString() => $"{File}:{Line} on {NameList.Some(Nodes)}";
 }

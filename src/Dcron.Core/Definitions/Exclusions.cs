@@ -4,21 +4,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// What the calendars that apply to one job exclude, and where its due times move. Pure. Days are days of the job's zone; those of a
-/// calendar with another zone, and windows, are parts of a day to the job.
-/// </summary>
-/// <remarks>
-/// With <see cref="OnExcluded.Next"/> the due times of an excluded day move to the same time of day on the next day that is not, at most
-/// <see cref="FurthestMove"/> days on; where there is none they stay, and are skipped. A time of day that does not exist there is the first
-/// instant after the gap, one that comes twice is the first of the two, as for a cron expression. Parts of a day move nothing: what is due
-/// in them is skipped.
-/// </remarks>
+/// <summary>Computes the times that a job's calendars exclude, and where its due times move. It has no side effects. Days are in the job's time zone. Windows, and the days of a calendar in another zone, count as partial days.</summary>
+/// <remarks>With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next allowed day. If there is none within <see cref="FurthestMove"/> days, they are skipped. As with cron expressions, a time in a daylight saving gap becomes the first instant after it, and a repeated time uses its first occurrence. Due times in partial days are skipped, never moved.</remarks>
 public sealed class Exclusions
 {
     public const int FurthestMove = 366;
 
-    // Before this nobody asks, and after it days cannot be counted on.
+    // The supported range. Earlier times are not needed, and later ones could overflow date arithmetic.
     private static readonly DateTimeOffset Earliest = DateTimeOffset.UnixEpoch;
     private static readonly DateTimeOffset Latest = new(9990, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -28,7 +20,7 @@ public sealed class Exclusions
     private readonly ImmutableArray<CalendarDefinition> days;
     private readonly ImmutableArray<(CalendarDefinition Calendar, ZoneClock Zone)> foreignDays;
 
-    /// <param name="calendars">Those that apply to the job, what it names first.</param>
+    /// <param name="calendars">The calendars that apply to the job, starting with those that it names.</param>
     internal Exclusions(JobDefinition job, ImmutableArray<CalendarDefinition> calendars)
     {
         (jobZone, moves, Calendars) = (job.Schedule.TimeZone, job.OnExcluded == OnExcluded.Next, calendars);
@@ -39,11 +31,11 @@ public sealed class Exclusions
 
     public ImmutableArray<CalendarDefinition> Calendars { get; }
 
-    /// <summary>Whether they are those of this job and these calendars.</summary>
+    /// <summary>Whether this instance was built for the same job settings and calendars.</summary>
     internal bool Fit(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
         jobZone == job.Schedule.TimeZone && moves == (job.OnExcluded == OnExcluded.Next) && Calendars.SequenceEqual(calendars);
 
-    /// <summary>Why nothing runs at this instant, or null; and until when at least that is so.</summary>
+    /// <summary>Why this instant is excluded (null if it is not), and the earliest time at which that can change.</summary>
     public (string? Reason, DateTimeOffset Until) At(DateTimeOffset instant)
     {
         string? reason = null;
@@ -73,7 +65,7 @@ public sealed class Exclusions
         return (reason, until);
     }
 
-    /// <summary>Why nothing runs at this instant, or null; and the last whole second through which that is so without a break, at most <paramref name="through"/>.</summary>
+    /// <summary>Why this instant is excluded (null if it is not), and the last whole second of that state, capped at <paramref name="through"/>.</summary>
     internal (string? Reason, DateTimeOffset Through) SameThrough(DateTimeOffset instant, DateTimeOffset through)
     {
         var (reason, until) = At(instant);
@@ -87,7 +79,7 @@ public sealed class Exclusions
         return (reason, through);
     }
 
-    /// <summary>The first due time of the schedule after an instant, moved where the job's due times move.</summary>
+    /// <summary>The schedule's first due time after an instant, taking moved due times into account.</summary>
     internal DateTimeOffset? Next(Schedule schedule, DateTimeOffset after)
     {
         if (!moves || days.IsEmpty || after >= Latest) return schedule.Next(after);
@@ -104,7 +96,7 @@ public sealed class Exclusions
         }
     }
 
-    // The first due time on a day: its own, or one that moved there from the excluded days before it.
+    // The first due time on a day, including those moved from the excluded days before it.
     private DateTimeOffset? FirstOn(DateOnly day, Schedule schedule, DateTimeOffset after)
     {
         var (start, end) = (StartOf(day), StartOf(day.AddDays(1)));
@@ -124,7 +116,7 @@ public sealed class Exclusions
         return first;
     }
 
-    // Of each stretch of the day between changes of the zone's offset, the time of day of the first due time that is not before `least`.
+    // For each part of the day with a constant UTC offset, yields the first due time of day that is not before `least`.
     private IEnumerable<long> FirstTimes(DateOnly day, Schedule schedule, long least)
     {
         var (midnight, next) = (Midnight(day), Midnight(day.AddDays(1)));
@@ -140,7 +132,7 @@ public sealed class Exclusions
         }
     }
 
-    // Where `after` lies in an hour that is repeated, the whole of that hour has been: times of day move to the first pass.
+    // Moved times use the first pass of a repeated hour. If `after` is in the second pass, that whole hour is over.
     private long LeastTimeOfDay(DateOnly day, DateTimeOffset after)
     {
         var stretch = zone.StretchAt(after.UtcTicks);
@@ -155,7 +147,7 @@ public sealed class Exclusions
         return null;
     }
 
-    // Excluded, or a day that the zone left out when it changed sides of the date line: nothing can move there.
+    // Due times cannot move to an excluded day, or to one that the zone skipped by crossing the date line.
     private bool IsLeft(DateOnly day) => Why(day) is not null || DayAt(zone, StartOf(day)) != day;
 
     private string? Why(DateOnly day)

@@ -3,17 +3,17 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>What is expected of a job. It changes nothing about how the job runs: somebody is told when it is not met.</summary>
+/// <summary>A job's SLA. A violation raises an alert, but does not affect how the job runs.</summary>
 [JobPart]
 public sealed record Expectations
 {
     public static readonly Expectations None = new();
 
-    /// <summary>By this time of day the last due time before it has succeeded.</summary>
+    /// <summary>The time of day by which the most recent due time must have succeeded.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public TimeOnly? DoneBy { get; init; }
 
-    /// <summary>In which <see cref="DoneBy"/> is read; null: that of the schedule.</summary>
+    /// <summary>The time zone of <see cref="DoneBy"/>, or null for the schedule's zone.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public string? TimeZone { get; init; }
 
@@ -27,8 +27,8 @@ public sealed record Expectations
     public RunLength? RunsAtLeast { get; init; }
 }
 
-/// <summary>A bound for how long an attempt runs.</summary>
-/// <param name="Fixed">Null: it is learnt from the job's last successes.</param>
+/// <summary>A limit on the duration of an attempt.</summary>
+/// <param name="Fixed">Null to derive the limit from the job's recent successful runs.</param>
 public sealed record RunLength(TimeSpan? Fixed)
 {
     public const string UsualWord = "usual";
@@ -46,7 +46,7 @@ public static class DayTime
 
     public static string Text(TimeOnly time) => time.ToString("HH:mm", CultureInfo.InvariantCulture);
 
-    /// <summary>When the zone's clock last reached this time, or jumped over it; that may be now.</summary>
+    /// <summary>The latest instant up to and including now at which the zone's clock reached or skipped this time.</summary>
     public static DateTimeOffset Last(TimeOnly time, string? zone, DateTimeOffset now) => Around(time, zone, now).Last(at => at <= now);
 
     public static DateTimeOffset Next(TimeOnly time, string? zone, DateTimeOffset now) => Around(time, zone, now).First(at => at > now);

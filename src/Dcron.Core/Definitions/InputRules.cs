@@ -3,10 +3,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>What a run has to be given, and what it gets without asking.</summary>
+/// <summary>Validates the inputs of a run and applies their defaults.</summary>
 public static class InputRules
 {
-    /// <summary>All that is wrong with the inputs among the variables of a run; null: nothing.</summary>
+    /// <summary>Lists all problems with the inputs among a run's variables. Null if there are none.</summary>
     public static string? WhyNot(ImmutableArray<JobInput> inputs, ImmutableSortedDictionary<string, string> variables)
     {
         var unknown = variables.Keys.Where(JobInput.IsVariable).Except(inputs.Select(input => input.Variable)).Select(JobInput.NameOf);

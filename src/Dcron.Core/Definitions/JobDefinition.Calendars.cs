@@ -5,18 +5,18 @@ namespace Dcron.Core.Definitions;
 
 public sealed partial record JobDefinition
 {
-    /// <summary>The calendars on whose days and in whose windows the job does not run, each named once.</summary>
+    /// <summary>The distinct calendars whose days and windows the job must not run in.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public ImmutableArray<CalendarId> Calendars { get; init; } = [];
 
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public OnExcluded OnExcluded { get; init; } = OnExcluded.Skip;
 
-    /// <summary>Calendars that apply to jobs which do not name them do not apply to this one.</summary>
+    /// <summary>Exempts the job from blackout calendars that it does not name.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public bool IgnoreBlackouts { get; init; }
 
-    /// <summary>Each execution starts within this time after its due time, at an instant that its identity alone decides; whole seconds, zero: at the due time.</summary>
+    /// <summary>The maximum start delay after a due time, in whole seconds. The actual delay is derived from the execution ID. Zero disables it.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
@@ -27,10 +27,10 @@ public sealed partial record JobDefinition
     /// <summary>Whether <see cref="JitterPerNode"/> takes effect.</summary>
     public bool HasNodeOffsets => JitterPerNode && Jitter > TimeSpan.Zero && Target.Nodes != 1;
 
-    /// <summary>What the calendars that apply say, once <see cref="Bind"/> has been asked. No part of the definition: neither compared nor stored.</summary>
+    /// <summary>The calendar exclusions, set by <see cref="Bind"/>. They are not part of the definition, so they are neither compared nor stored.</summary>
     internal Exclusions? Exclusions { get; private init; }
 
-    /// <summary>The same definition under these calendars: its due times are then what they leave of the schedule's.</summary>
+    /// <summary>Returns the definition with its calendars resolved, so that its due times respect them.</summary>
     public JobDefinition Bind(CalendarCatalogue known)
     {
         var applied = known.AppliedTo(this);
@@ -38,21 +38,21 @@ public sealed partial record JobDefinition
         return this with { Exclusions = applied.IsEmpty ? null : new Exclusions(this, applied) };
     }
 
-    /// <summary>The calendars that apply, once <see cref="Bind"/> has been asked.</summary>
+    /// <summary>The calendars that apply. Empty until <see cref="Bind"/> is called.</summary>
     public ImmutableArray<CalendarDefinition> Applied => Exclusions?.Calendars ?? [];
 
-    /// <summary>Why a due time is skipped by the calendars that apply; null: it is not.</summary>
+    /// <summary>Why the job's calendars skip a due time, or null if they do not.</summary>
     public string? WhyExcluded(DateTimeOffset due) => ExclusionAt(due).Reason;
 
-    /// <summary>Why nothing runs at an instant by the calendars that apply, or null; and until when at least that is so.</summary>
+    /// <summary>Why the job's calendars exclude an instant (null if they do not), and the earliest time at which that can change.</summary>
     public (string? Reason, DateTimeOffset Until) ExclusionAt(DateTimeOffset instant) => Exclusions?.At(instant) ?? (null, DateTimeOffset.MaxValue);
 
-    /// <summary>When the execution of a due time is to start. Each attempt adds its <see cref="OffsetOf"/>.</summary>
+    /// <summary>The planned start for a due time, including jitter. Each attempt adds its <see cref="OffsetOf"/>.</summary>
     public DateTimeOffset StartOf(DateTimeOffset due)
     {
         if (HasNodeOffsets) return due;
         var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
-        // The upper half of the hash: the lower one chooses the node.
+        // Use the upper half of the hash, because the lower half chooses the node.
         return seconds < 2 ? due : due.AddSeconds((StableHash.Of(ExecutionId.Scheduled(Name, due).ToString()) >> 32) % (ulong)seconds);
     }
 
@@ -64,7 +64,7 @@ public sealed partial record JobDefinition
     }
 }
 
-/// <summary>What becomes of a due time on a day that a calendar excludes. The numbers are a wire contract: append only.</summary>
+/// <summary>How a due time on an excluded day is handled. The values are a wire contract, so only append new ones.</summary>
 public enum OnExcluded
 {
     /// <summary>It is skipped, with the reason recorded.</summary>

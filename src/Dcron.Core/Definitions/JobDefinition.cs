@@ -6,7 +6,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>What a user writes about a job: what to do, when, where, and what to do when things go wrong. Never holds what the system knows.</summary>
+/// <summary>The user-supplied definition of a job: its work, schedule, target and failure handling. It never holds runtime state.</summary>
 public sealed partial record JobDefinition
 {
     public static readonly TimeSpan DefaultKillGrace = TimeSpan.FromSeconds(10);
@@ -22,23 +22,23 @@ public sealed partial record JobDefinition
 
     public Owner Owner { get; init; } = Owner.None;
 
-    /// <summary>The http or https URL of the instructions for whoever is alerted; empty: none.</summary>
+    /// <summary>The HTTP or HTTPS URL of the instructions for responding to an alert. Empty if there is none.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false, Format = 3)]
     public string Runbook { get; init; } = "";
 
-    /// <summary>When the job is due; holds its time zone.</summary>
+    /// <summary>When the job is due, including its time zone.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public required Schedule Schedule { get; init; }
 
     public required WorkSpec Work { get; init; }
 
-    /// <summary>What a run by hand is asked for.</summary>
+    /// <summary>The values that a manual run prompts for.</summary>
     public ImmutableArray<JobInput> Inputs { get; init; } = [];
 
-    /// <summary>The work as executors get it: with the defaults of the inputs.</summary>
+    /// <summary>The work as sent to executors, with the input defaults applied.</summary>
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
 
-    /// <summary>What nodes are chosen by: the target, and what the work itself needs of a node.</summary>
+    /// <summary>The target used for node selection, narrowed to the nodes that have the job's crontab line or connector.</summary>
     public Target Demand => Crontab is { } source ? Target with { Among = source.Nodes } : Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
 
     /// <summary>Null unless a watched crontab defines the job. Its schedule then follows <see cref="Schedule.WithCronDaylightSaving"/>.</summary>
@@ -52,37 +52,37 @@ public sealed partial record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
 
-    /// <summary>Due times less than this after the end of the previous run are skipped; zero: none. It extends overlap <c>skip</c>, which it needs.</summary>
+    /// <summary>Due times within this period after the previous run ends are skipped. Zero disables it. It requires the overlap policy <c>skip</c>.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, Format = 3)]
     public TimeSpan Cooldown { get; init; }
 
     public MisfirePolicy Misfire { get; init; } = MisfirePolicy.Default;
     public RetryPolicy Retry { get; init; } = RetryPolicy.None;
 
-    /// <summary>How long one attempt may run before it is stopped; null: for ever.</summary>
+    /// <summary>How long one attempt may run before it is stopped. Null for no limit.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Between SIGTERM and SIGKILL when an attempt is stopped.</summary>
+    /// <summary>The delay between SIGTERM and SIGKILL when an attempt is stopped.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan KillGrace { get; init; } = DefaultKillGrace;
 
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public OnLost OnLost { get; init; } = OnLost.Mark;
 
-    /// <summary>The job pauses itself after this many consecutive failed executions; 0: never.</summary>
+    /// <summary>The job is paused after this many consecutive failed executions. Zero disables it.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
     public int PauseAfterFailures { get; init; }
 
-    /// <summary>No due time before this instant counts.</summary>
+    /// <summary>Due times before this instant are ignored.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public DateTimeOffset? StartsAt { get; init; }
 
-    /// <summary>No due time at or after this instant counts.</summary>
+    /// <summary>Due times at or after this instant are ignored.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Delete the job once an execution of it has succeeded.</summary>
+    /// <summary>Whether the job is deleted after its first successful execution.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep)]
     public bool Ephemeral { get; init; }
 
@@ -91,7 +91,7 @@ public sealed partial record JobDefinition
     /// <summary>Where the output of each attempt goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
-    /// <summary>Of those that wait for a slot under a limit, the higher goes first: from -100 to 100.</summary>
+    /// <summary>From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot first.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public int Priority { get; init; }
 
@@ -99,14 +99,11 @@ public sealed partial record JobDefinition
 
     public AlertOptions Alerts { get; init; } = AlertOptions.None;
 
-    /// <summary>What clients of other schedulers wrote and Dcron has no field for, by the scheduler's name: kept for them to read back, and acted on by nobody.</summary>
+    /// <summary>Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read it back, and it does not affect runs.</summary>
     [JobField(Secrecy.Secret, OnEdit.Keep, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Foreign { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>
-    /// The first due time strictly after <paramref name="after"/>, within <see cref="StartsAt"/> and <see cref="ExpiresAt"/>. Due times that a
-    /// calendar moves are where it moves them; those that it skips are due times all the same.
-    /// </summary>
+    /// <summary>The first due time strictly after <paramref name="after"/>, within <see cref="StartsAt"/> and <see cref="ExpiresAt"/>. Due times that a calendar moves are returned at their new time. Those that it skips are still returned.</summary>
     public DateTimeOffset? NextDue(DateTimeOffset after)
     {
         if (StartsAt is { } starts && after < starts) after = starts.AddTicks(-1);
@@ -114,7 +111,7 @@ public sealed partial record JobDefinition
         return next is { } due && ExpiresAt is { } expires && due >= expires ? null : next;
     }
 
-    /// <summary>Whether a launch of this definition and one of <paramref name="other"/> are the same thing at the same times: then an edit revokes nothing.</summary>
+    /// <summary>Whether both definitions launch the same work at the same times, so that an edit need not revoke armed attempts.</summary>
     /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
     public bool LaunchesLike(JobDefinition other) => JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
@@ -123,7 +120,7 @@ public sealed partial record JobDefinition
     public override int GetHashCode() => HashCode.Combine(Name, Schedule, Work);
 }
 
-/// <summary>Who answers for a job.</summary>
+/// <summary>The person or team responsible for a job.</summary>
 [JobPart]
 public sealed record Owner(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Name,
@@ -132,29 +129,29 @@ public sealed record Owner(
     public static readonly Owner None = new("", "");
 }
 
-/// <summary>What happens when a due time arrives while an execution of the same job is open.</summary>
+/// <summary>What happens when a job is due while one of its executions is unfinished.</summary>
 public enum OverlapPolicy
 {
-    /// <summary>Run beside it.</summary>
+    /// <summary>Run concurrently.</summary>
     Allow = 0,
 
     /// <summary>Skip the due time, with the reason recorded.</summary>
     Skip = 1,
 
-    /// <summary>Wait for it to end; several wait in the order of their due times.</summary>
+    /// <summary>Wait for the unfinished execution. Waiting executions start in order of due time.</summary>
     Queue = 2,
 
-    /// <summary>End it, and start when it has ended.</summary>
+    /// <summary>Stop the unfinished execution, and start once it has ended.</summary>
     Replace = 3,
 }
 
-/// <summary>What an attempt whose node was lost means.</summary>
+/// <summary>How an attempt is handled when its node is lost.</summary>
 public enum OnLost
 {
     /// <summary>At most once: the outcome is Lost, and nothing runs again.</summary>
     Mark = 0,
 
-    /// <summary>At least once: run it again, on another node where there is one.</summary>
+    /// <summary>At least once: run it again, on another node if possible.</summary>
     Rerun = 1,
 }
 
@@ -166,17 +163,17 @@ public enum CatchUp
     /// <summary>Run once, for the latest misfire within the window; skip the others.</summary>
     Latest = 1,
 
-    /// <summary>Run every misfire within the window; skip what is older.</summary>
+    /// <summary>Run every misfire within the window, and skip older ones.</summary>
     All = 2,
 }
 
-/// <summary>What to do with due times that passed while nobody could act on them. A due time late by less than <see cref="Threshold"/> is merely late and always runs.</summary>
+/// <summary>How missed due times are handled. A due time that is late by less than <see cref="Threshold"/> is not a misfire and always runs.</summary>
 [JobPart]
 public sealed record MisfirePolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] CatchUp Policy,
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Window)
 {
-    /// <summary>A due time later than this is a misfire.</summary>
+    /// <summary>A due time that is missed by more than this is a misfire.</summary>
     public static readonly TimeSpan Threshold = TimeSpan.FromSeconds(60);
 
     /// <summary>At most this many misfires of one job are run in one catch-up; older ones are skipped with that reason.</summary>
@@ -186,10 +183,10 @@ public sealed record MisfirePolicy(
 }
 
 /// <summary>Whether and when a failed or timed-out attempt is tried again.</summary>
-/// <param name="Attempts">Attempts in all, the first included; 1 means no retry.</param>
-/// <param name="Delay">Before the second attempt.</param>
-/// <param name="Backoff">Each further delay is the last one times this; 1 or more.</param>
-/// <param name="MaxDelay">No delay is longer.</param>
+/// <param name="Attempts">The maximum number of attempts, including the first. 1 disables retries.</param>
+/// <param name="Delay">The delay before the second attempt.</param>
+/// <param name="Backoff">The factor by which each further delay grows, at least 1.</param>
+/// <param name="MaxDelay">The upper limit for any delay.</param>
 [JobPart]
 public sealed record RetryPolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Attempts,
@@ -199,11 +196,11 @@ public sealed record RetryPolicy(
 {
     public static readonly RetryPolicy None = new(1, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
 
-    /// <summary>From 0 to 1: each delay is longer or shorter by up to this part of it, so that what failed together is not tried again together.</summary>
+    /// <summary>The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry together.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public double Jitter { get; init; }
 
-    /// <summary>Try again on another node where there is one.</summary>
+    /// <summary>Whether to retry on another node if possible.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public bool OtherNode { get; init; }
 
@@ -215,7 +212,7 @@ public sealed record RetryPolicy(
         return seconds >= MaxDelay.TotalSeconds ? MaxDelay : TimeSpan.FromSeconds(seconds);
     }
 
-    /// <summary>The delay after this attempt failed, jitter and all: the same each time it is asked for. Null: that was the last.</summary>
+    /// <summary>The delay after this attempt failed, with deterministic jitter. Null if it was the last attempt.</summary>
     public TimeSpan? DelayAfter(AttemptId attempt)
     {
         if (DelayAfter(attempt.Number) is not { } delay || Jitter <= 0) return DelayAfter(attempt.Number);
@@ -226,8 +223,8 @@ public sealed record RetryPolicy(
 }
 
 /// <summary>How much of a job's history is kept.</summary>
-/// <param name="Keep">At most this many executions.</param>
-/// <param name="MaxAge">None older than this; null: no limit by age.</param>
+/// <param name="Keep">The maximum number of executions to keep.</param>
+/// <param name="MaxAge">The maximum age of an execution, or null for no limit.</param>
 [JobPart]
 public sealed record HistoryPolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Keep,

@@ -7,10 +7,7 @@ namespace Dcron.Core.Definitions;
 /// <summary>Which storage format a job or a calendar needs.</summary>
 public static class JobFormats
 {
-    /// <summary>
-    /// The feature of this job that release 0.2.0 cannot read, as a phrase for a message; null: there is none. The trash and the earlier
-    /// revisions store job documents, so a field counts even if the job's protobuf form is readable.
-    /// </summary>
+    /// <summary>Names a feature of this job that release 0.2.0 cannot read, or returns null. The trash and earlier revisions store job documents, so a field counts even if the job's protobuf form is readable.</summary>
     public static string? Format3Feature(JobDefinition job) => job.Work switch
     {
         ConnectorWork { NewerFields: [var field, ..] } => $"work.{field.Name}",
@@ -20,7 +17,7 @@ public static class JobFormats
         _ => JobFields.Format3.FirstSet(job),
     };
 
-    /// <summary>As for a job: a calendar stores the schedules of its windows as text.</summary>
+    /// <summary>The same check for a calendar, which stores the schedules of its windows as text.</summary>
     public static string? Format3Feature(CalendarDefinition calendar) => Format3Syntax(calendar.Windows.Select(window => window.Start));
 
     private static string? Format3Syntax(IEnumerable<Schedule> schedules) => schedules.Select(Format3Syntax).FirstOrDefault(syntax => syntax is not null);

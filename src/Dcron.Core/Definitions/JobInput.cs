@@ -3,13 +3,13 @@ using System.Globalization;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>A value that a job asks for when it is run by hand. It reaches the work as a variable of its environment, and in no other way.</summary>
+/// <summary>A value that a job prompts for on a manual run. The work receives it only as an environment variable.</summary>
 [JobPart]
 public sealed record JobInput(
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Name,
     [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] InputKind Kind)
 {
-    /// <summary>No program takes orders from a variable that begins so, as all do from <c>LD_PRELOAD</c>: that is why an operator may set it.</summary>
+    /// <summary>Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how other programs behave.</summary>
     public const string VariablePrefix = "DCRON_INPUT_";
 
     internal static readonly TextRule Value = new(1024, "eu", Empty: true);
@@ -17,11 +17,11 @@ public sealed record JobInput(
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public string Description { get; init; } = "";
 
-    /// <summary>Of an <see cref="InputKind.Choice"/>.</summary>
+    /// <summary>The allowed values of an <see cref="InputKind.Choice"/> input.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public ImmutableArray<string> Choices { get; init; } = [];
 
-    /// <summary>Null: it has to be given.</summary>
+    /// <summary>Null if the input is required.</summary>
     [JobField(Secrecy.Custom, OnEdit.Keep, FastPath = true)]
     public string? Default { get; init; }
 
@@ -38,10 +38,10 @@ public sealed record JobInput(
             ? null
             : "is not a valid input name: expected 1 to 64 lower-case letters, digits or '_', starting with a letter";
 
-    /// <summary>What is wrong with a value, or null. It is not repeated there, since it may be a password.</summary>
+    /// <summary>Why a value is invalid, or null. The message never quotes the value, which may be a password.</summary>
     public string? Wrong(string value) => Value.Wrong(value) ?? Kind switch
     {
-        // The executor would put it in, for whoever may do no more than run the job.
+        // The executor would resolve the reference, exposing the secret to users who may only run the job.
         _ when value.Contains(SecretReferences.Opening, StringComparison.Ordinal) => "must not name a secret",
         InputKind.Number when !IsNumber(value) => "must be a number, such as 12 or -0.5",
         InputKind.Boolean when value is not ("true" or "false") => "must be true or false",
@@ -60,7 +60,7 @@ public sealed record JobInput(
         (text.StartsWith('-') ? text[1..] : text).Split('.', 2).All(digits => digits.Length > 0 && digits.All(char.IsAsciiDigit));
 }
 
-/// <summary>The numbers are a wire contract: append only.</summary>
+/// <summary>The values are a wire contract, so only append new ones.</summary>
 public enum InputKind
 {
     Text = 0,
@@ -69,6 +69,6 @@ public enum InputKind
     Date = 3,
     Choice = 4,
 
-    /// <summary>Text that is masked whatever its name. It needs storage format 3.</summary>
+    /// <summary>Text that is always masked, regardless of the input's name. It needs storage format 3.</summary>
     Secret = 5,
 }

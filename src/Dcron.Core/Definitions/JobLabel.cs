@@ -16,7 +16,7 @@ public readonly record struct JobLabel(string Name, string Value)
         return equals > 0;
     }
 
-    /// <summary>Why no label of a job can have this value; null: it can.</summary>
+    /// <summary>Why the text is not a valid label value, or null if it is.</summary>
     public static string? WrongValue(string value) => ValueRule.Wrong(value);
 
     public bool IsOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;

@@ -1,12 +1,12 @@
 namespace Dcron.Core.Definitions;
 
-/// <summary>What an operator says with a command: why, who asks, and for a pause until when. Empty or null: not said.</summary>
+/// <summary>The optional reason, author and pause expiry that an operator gives with a command. Omitted values are empty or null.</summary>
 public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Until = null)
 {
     public const int LongestReason = 500;
     public const int LongestBy = 100;
 
-    /// <summary>Who and why, for a log.</summary>
+    /// <summary>The reason and author, formatted for a log.</summary>
     public string Sentence => (By, Reason) switch
     {
         ("", "") => "requested by an operator",
@@ -26,6 +26,6 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
         .Concat(LineProblems("by", By, LongestBy, "ada@example.org"))
         .Concat(Until <= now ? [new Problem("until", $"must be in the future; the current time is {Instants.Text(now)}")] : []);
 
-    // As in job documents: a tab neither breaks the line nor commands a terminal.
+    // Tabs are allowed, as in job documents, because they neither break the line nor control a terminal.
     private static bool IsForbidden(char c) => char.IsControl(c) && c != '\t';
 }

@@ -2,27 +2,27 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Definitions;
 
-/// <param name="At">Since when nothing starts.</param>
+/// <param name="At">When the pause began.</param>
 public sealed record Pause(DateTimeOffset At, string Reason)
 {
     /// <summary>The authors of the pauses that the scheduler sets. They are stored, so they never change.</summary>
     public const string ByRunawayGuard = "runaway guard", ByFailureGuard = "failure guard";
 
-    /// <summary>Who asked for it, as they called themselves; empty: not said.</summary>
+    /// <summary>The self-reported name of the author, or empty if none was given.</summary>
     public string By { get; init; } = "";
 
-    /// <summary>When it ends by itself; null: when the job is resumed.</summary>
+    /// <summary>When the pause expires, or null if it lasts until the job is resumed.</summary>
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>The <see cref="PauseRule"/> that holds the job; null: the pause is the job's own.</summary>
+    /// <summary>The ID of the <see cref="PauseRule"/> that pauses the job, or null for the job's own pause.</summary>
     public string? Rule { get; init; }
 
-    /// <summary>An authenticated administrator set it. Recorded for the job's own pause only.</summary>
+    /// <summary>Whether an authenticated administrator set the pause. Recorded only for a job's own pause.</summary>
     public bool ByAdministrator { get; init; }
 
-    /// <summary>The scheduler set it because something is wrong with the job. Nobody meant the job to stop, so it is not healthy.</summary>
+    /// <summary>Whether the scheduler set the pause because of a fault. Such a pause is unintended, so the job counts as unhealthy.</summary>
     public bool IsAutomatic => Rule is null && By is ByRunawayGuard or ByFailureGuard;
 
-    /// <summary>Whether it is the job's own pause and lasts at least until <paramref name="until"/> (null: indefinitely).</summary>
+    /// <summary>Whether this is the job's own pause and lasts at least until <paramref name="until"/>, where null means indefinitely.</summary>
     public bool Outlasts(DateTimeOffset? until) => Rule is null && (Until is null || Until >= until);
 }

@@ -5,17 +5,17 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>Where work names a secret, as <c>${secret:NAME}</c>. Only the node that runs it knows the value.</summary>
+/// <summary>Finds and resolves <c>${secret:NAME}</c> references in work. Only the node that runs the work knows the values.</summary>
 public static partial class SecretReferences
 {
     internal const string Opening = "${secret:";
 
-    /// <summary>False: <see cref="Resolve"/> would read no secret and change nothing.</summary>
+    /// <summary>If false, <see cref="Resolve"/> would read no secret and change nothing.</summary>
     public static bool MayBeIn(HttpWork http) =>
         http.Body?.Contains(Opening, StringComparison.Ordinal) == true
         || (!http.Headers.IsEmpty && http.Headers.Values.Any(value => value.Contains(Opening, StringComparison.Ordinal)));
 
-    /// <summary>The work with values in place of the names. What a value holds is never taken for a name.</summary>
+    /// <summary>Replaces references with their values. References inside those values are not resolved.</summary>
     public static WorkSpec Resolve(WorkSpec work, Func<string, string> valueOf)
     {
         return work switch
@@ -37,7 +37,7 @@ public static partial class SecretReferences
             all.SetItems(all.Select(pair => KeyValuePair.Create(pair.Key, In(pair.Value))));
     }
 
-    /// <summary>Of secrets that are named where they are not safe, or are not put in; each begins with the member that it is about.</summary>
+    /// <summary>Warnings about references that are unsafe or not substituted. Each starts with its field's name.</summary>
     public static ImmutableArray<string> Warnings(WorkSpec work) => work switch
     {
         ShellWork { Command: { } command } when First([command]) is { } named =>
@@ -66,7 +66,7 @@ public static partial class SecretReferences
 
     private static bool IsEscaped(Match found) => found.ValueSpan[1] == '$';
 
-    // A name begins with a letter: ${secret:-none} and ${secret:4} in a script stay the shell's, and no name leads out of a folder.
+    // A name must start with a letter. This leaves ${secret:-none} and ${secret:4} to the shell, and prevents path traversal.
     [GeneratedRegex(@"\$?\$\{secret:[A-Za-z][A-Za-z0-9._-]*\}", RegexOptions.None, matchTimeoutMilliseconds: Timeout.Infinite)]
     private static partial Regex Reference();
 }

@@ -6,12 +6,12 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The JSON form of a calendar, both ways; strict like that of a job.</summary>
+/// <summary>Reads and writes calendars as JSON, as strictly as job documents.</summary>
 public static class CalendarDocument
 {
-    /// <summary>Reads a document and lists everything that is wrong with it at once (the first hundred, and how many more there are).</summary>
-    /// <param name="nameFromUrl">The name by which the calendar is addressed; the document may then leave out its own. Null: the document must have one.</param>
-    /// <returns>Whether there is a definition; then there are no problems.</returns>
+    /// <summary>Reads a document and reports all of its problems at once. After the first 100, they are only counted.</summary>
+    /// <param name="nameFromUrl">The calendar's name from the request URL. If null, the document must contain a name.</param>
+    /// <returns>True if the document is valid.</returns>
     public static bool TryRead(JsonElement root, CalendarId? nameFromUrl, [NotNullWhen(true)] out CalendarDefinition? definition, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
@@ -21,7 +21,7 @@ public static class CalendarDocument
         return definition is not null;
     }
 
-    /// <summary>Writes the members of the document into the object that is open in <paramref name="writer"/>; what equals its default is left out.</summary>
+    /// <summary>Writes the document's members into the open object of <paramref name="writer"/>, omitting default values.</summary>
     public static void Write(Utf8JsonWriter writer, CalendarDefinition calendar)
     {
         writer.WriteString("name", calendar.Name.Value);
@@ -40,7 +40,7 @@ public static class CalendarDocument
         writer.WriteEndObject();
     }
 
-    /// <summary>Days of the week as documents name them, Monday first.</summary>
+    /// <summary>The weekday names as used in documents, Monday first.</summary>
     public static IEnumerable<string> Words(IEnumerable<DayOfWeek> days) => days.OrderBy(day => ((int)day + 6) % 7).Select(CalendarDocumentReader.Weekdays.Of);
 
     /// <summary>The whole document, on one line.</summary>

@@ -6,7 +6,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads a whole calendar document. Every part is read even after another was found wrong, so that all problems come at once.</summary>
+/// <summary>Reads a calendar document. It continues after a problem, so that all problems are reported at once.</summary>
 internal static class CalendarDocumentReader
 {
     public static readonly JobDocumentWords<DayOfWeek> Weekdays = new(
@@ -81,7 +81,7 @@ internal static class CalendarDocumentReader
         foreach (var text in texts)
         {
             if (DateOnly.TryParseExact(text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)) dates.Add(date);
-            // A leap year, so that 29 February is a day of some years.
+            // 2000 is a leap year, so 29 February is accepted.
             else if (DateOnly.TryParseExact("2000-" + text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)) yearly.Add(new YearlyDate(day.Month, day.Day));
             else document.Wrong("dates", $"contains '{TextRule.Shown(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
                 "2026-12-25");
@@ -107,7 +107,7 @@ internal static class CalendarDocumentReader
     private static ImmutableArray<CalendarWindow> ReadWindows(JobDocumentObject document, CalendarId? name, string? zone)
     {
         var windows = ImmutableArray.CreateBuilder<CalendarWindow>();
-        // With 'H' in it the start is spread by the calendar's name, as a job's schedule is by that of the job.
+        // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's schedule.
         var spread = JobId.Of(name?.Value ?? "calendar");
         foreach (var item in document.Children("windows", CalendarDefinition.MaxWindows, """[{"start": "0 22 * * FRI", "duration": "8h"}]"""))
             if (ReadWindow(item, spread, zone) is { } window) windows.Add(window);
