@@ -41,14 +41,14 @@ public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
     public JobDefinition Declared => Job with { Work = Declare((ShellWork)Job.Work) };
 
     // cron runs commands with control characters, which a job document cannot hold.
-    private static ShellWork Declare(ShellWork work) => work with
+    private static ShellWork Declare(ShellWork work)
     {
-        Command = work.Command?.Any(char.IsControl) == true
-            ? string.Concat(work.Command.Select(c => char.IsControl(c) && c != '\t' ? '\uFFFD' : c))
-            : work.Command,
-        Environment = ImmutableSortedDictionary<string, string>.Empty,
-        Stdin = null,
-    };
+        var command = work.Command;
+        if (command is not null && command.Any(char.IsControl))
+            command = string.Concat(command.Select(c => char.IsControl(c) && c != '\t' ? '\uFFFD' : c));
+
+        return work with { Command = command, Environment = ImmutableSortedDictionary<string, string>.Empty, Stdin = null };
+    }
 }
 
 /// <summary>Reads a node's watched crontabs.</summary>

@@ -37,9 +37,13 @@ internal static class WatchedIdentity
     }
 
     // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in /etc/cron.d/alice.
-    private static string BasisOf(WatchedEntry entry, WatchedFile file) => Hash(
-        entry.Directives.IsOnce ? $"once {(file.IsRoots ? "root" : "user")} {file.Group}" : "plain",
-        entry.Name is { } name ? $"name {name}" : $"command {entry.Command}");
+    private static string BasisOf(WatchedEntry entry, WatchedFile file)
+    {
+        var owner = file.IsRoots ? "root" : "user";
+        var scope = entry.Directives.IsOnce ? $"once {owner} {file.Group}" : "plain";
+        var identity = entry.Name is { } name ? $"name {name}" : $"command {entry.Command}";
+        return Hash(scope, identity);
+    }
 
     private static KnownLine Describe(WatchedEntry entry)
     {

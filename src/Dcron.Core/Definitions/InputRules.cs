@@ -27,6 +27,10 @@ public static class InputRules
         return work is ShellWork shell ? shell with { Environment = shell.Environment.SetItems(defaults) } : work;
     }
 
-    private static string Remedy(string name, List<string> known) =>
-        known.Count == 0 ? "it has none" : NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"it has {string.Join(", ", known)}";
+    private static string Remedy(string name, List<string> known)
+    {
+        if (known.Count == 0) return "it has none";
+
+        return NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"it has {string.Join(", ", known)}";
+    }
 }

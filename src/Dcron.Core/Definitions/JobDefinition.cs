@@ -39,7 +39,15 @@ public sealed partial record JobDefinition
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
 
     /// <summary>The target used for node selection, narrowed to the nodes that have the job's crontab line or connector.</summary>
-    public Target Demand => Crontab is { } source ? Target with { Among = source.Nodes } : Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
+    public Target Demand
+    {
+        get
+        {
+            if (Crontab is { } source) return Target with { Among = source.Nodes };
+
+            return Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
+        }
+    }
 
     /// <summary>Null unless a watched crontab defines the job. Its schedule then follows <see cref="Schedule.WithCronDaylightSaving"/>.</summary>
     public CrontabSource? Crontab { get; init; }

@@ -16,8 +16,11 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
     };
 
     /// <summary>Makes stored text valid. Imports and earlier releases accept more than <see cref="Problems"/> does.</summary>
-    public static string Clean(string text, int longest) =>
-        string.Concat((text.Length > longest ? Excerpt.Head(text, longest - 1) : text).Select(c => IsForbidden(c) ? ' ' : c));
+    public static string Clean(string text, int longest)
+    {
+        var truncated = text.Length > longest ? Excerpt.Head(text, longest - 1) : text;
+        return string.Concat(truncated.Select(c => IsForbidden(c) ? ' ' : c));
+    }
 
     public static IEnumerable<Problem> LineProblems(string field, string text, int longest, string example) =>
         text.Length > longest || text.Any(IsForbidden) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];
