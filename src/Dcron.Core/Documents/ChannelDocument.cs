@@ -6,7 +6,7 @@ using Dcron.Core.Channels;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>A managed channel as JSON. Only the shape is checked here, and no problem quotes a value.</summary>
+/// <summary>Reads and writes managed channels as JSON. Only the shape is validated here, and problems never quote a value.</summary>
 public static class ChannelDocument
 {
     private const string Smtp = "smtp.";
@@ -31,7 +31,7 @@ public static class ChannelDocument
         return values;
     }
 
-    /// <summary>A value that does not fit its field is written as a string, which <see cref="Read"/> refuses.</summary>
+    /// <summary>A value that does not fit its field's type is written as a string, which <see cref="Read"/> rejects.</summary>
     public static JsonElement Write(ImmutableSortedDictionary<string, string> values)
     {
         var (buffer, fields) = (new ArrayBufferWriter<byte>(), ChannelField.All.Where(field => values.ContainsKey(field.Name)).ToLookup(IsSmtp));

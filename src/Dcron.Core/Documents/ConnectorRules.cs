@@ -5,7 +5,7 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>What can be found wrong with connector work without asking a server: the same for a job document and for a job of Dkron's.</summary>
+/// <summary>Validates connector work without contacting a server. Job documents and Dkron jobs share these rules.</summary>
 public static class ConnectorRules
 {
     public const string Missing = "is missing";
@@ -15,7 +15,7 @@ public static class ConnectorRules
     public static bool IsSetByGrpc(string header) => header.StartsWith("grpc-", StringComparison.OrdinalIgnoreCase)
         || header.ToLowerInvariant() is "content-type" or "content-length" or "connection" or "transfer-encoding" or "te" or "host" or "user-agent";
 
-    /// <summary>The requests in the body of gRPC work, which stand one after the other.</summary>
+    /// <summary>Parses the body of gRPC work, which is a sequence of JSON requests.</summary>
     /// <exception cref="JsonException"/>
     public static List<JsonElement> Requests(string body)
     {
@@ -25,7 +25,7 @@ public static class ConnectorRules
         return requests;
     }
 
-    /// <summary>By paths within the work. No value is quoted.</summary>
+    /// <summary>Returns the problems, with paths relative to the work. They never quote a value.</summary>
     public static IEnumerable<Problem> Check(ConnectorWork work)
     {
         var kind = ConnectorKind.Find(work.Connector)!;
@@ -67,7 +67,7 @@ public static class ConnectorRules
         "routingKey" when value.Length == 0 && (work.Text("exchange") is null || work.Flag("declareQueue")) =>
             "must name a queue; it can be empty only with an exchange and without declareQueue",
         "durable" or "autoDelete" or "exclusive" when !work.Flag("declareQueue") => "is only used with declareQueue: true",
-        // Such a body is known only on the node that sends it.
+        // A masked body, or one with secrets, is fully known only on the node that sends it.
         "body" when value == SecretNames.Mask || value.Contains(SecretReferences.Opening, StringComparison.Ordinal) => null,
         "body" when kind.Name == ConnectorKind.Grpc => WrongJson(value),
         "body" when work.Flag("base64") && !ConnectorWork.IsBase64(value) => "is not base64",

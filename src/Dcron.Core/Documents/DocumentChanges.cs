@@ -2,15 +2,15 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>One field of a document that two versions have differently.</summary>
-/// <param name="Before">Null: it was not there.</param>
-/// <param name="After">Null: it is not there any more.</param>
+/// <summary>A field that differs between two versions of a document.</summary>
+/// <param name="Before">Null if the field was added.</param>
+/// <param name="After">Null if the field was removed.</param>
 public sealed record DocumentChange(IReadOnlyList<string> Path, JsonNode? Before, JsonNode? After)
 {
     public string Field => string.Join('.', Path);
 }
 
-/// <summary>What somebody changed in a document, field by field, so that the same can be done to another version of it.</summary>
+/// <summary>Computes field-level differences between documents, and applies them to another version.</summary>
 public static class DocumentChanges
 {
     public static IReadOnlyList<DocumentChange> Between(JsonObject before, JsonObject after)
@@ -20,7 +20,7 @@ public static class DocumentChanges
         return found;
     }
 
-    /// <summary>The same changes, made to another version.</summary>
+    /// <summary>Returns a copy of the document with the changes applied.</summary>
     public static JsonObject Apply(JsonObject to, IEnumerable<DocumentChange> changes)
     {
         var changed = (JsonObject)to.DeepClone();

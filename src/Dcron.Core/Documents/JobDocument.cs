@@ -8,24 +8,18 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// The JSON form of a job definition, both ways. Names are camelCase, durations are text such as <c>90s</c>, times are RFC 3339, and
-/// <c>null</c> means the same as a member that is absent.
-/// </summary>
+/// <summary>Reads and writes job definitions as JSON. Names are camelCase, durations are text such as <c>90s</c>, times are RFC 3339, and <c>null</c> is equivalent to an absent member.</summary>
 public static class JobDocument
 {
-    /// <summary>
-    /// The one way in which job documents are written as text. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> legible; the text is
-    /// JSON for programs, not to be pasted into HTML.
-    /// </summary>
+    /// <summary>The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so the output is not safe to embed in HTML.</summary>
     public static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The members of a document in the order in which they are written. It has either <c>schedule</c> or <c>after</c>.</summary>
     public static ImmutableArray<string> Members => JobDocumentFields.Members;
 
-    /// <summary>Reads a document and lists everything that is wrong with it at once (the first hundred, and how many more there are).</summary>
-    /// <param name="nameFromUrl">The name by which the job is addressed; the document may then leave out its own. Null: the document must have one.</param>
-    /// <returns>Whether there is a definition; then there are no problems.</returns>
+    /// <summary>Reads a document and reports all of its problems at once. After the first 100, they are only counted.</summary>
+    /// <param name="nameFromUrl">The job's name from the request URL. If null, the document must contain a name.</param>
+    /// <returns>True if the document is valid.</returns>
     public static bool TryRead(JsonElement root, JobId? nameFromUrl, [NotNullWhen(true)] out JobDefinition? definition, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
@@ -35,8 +29,8 @@ public static class JobDocument
         return definition is not null;
     }
 
-    /// <summary>Reads a document as exports have it: it may say that the job is paused.</summary>
-    /// <param name="paused">Null: it does not say so.</param>
+    /// <summary>Reads an exported document, which may include the job's pause.</summary>
+    /// <param name="paused">Null if the document has no pause.</param>
     public static bool TryReadExported(JsonElement root, [NotNullWhen(true)] out JobDefinition? definition, out Pause? paused, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
@@ -46,7 +40,7 @@ public static class JobDocument
         return definition is not null;
     }
 
-    /// <summary>Writes the pause of a job beside its document, for <see cref="TryReadExported"/>.</summary>
+    /// <summary>Adds a job's pause to its document, for <see cref="TryReadExported"/>.</summary>
     public static void WritePause(Utf8JsonWriter writer, Pause pause)
     {
         writer.WriteStartObject("paused");
@@ -58,10 +52,7 @@ public static class JobDocument
         writer.WriteEndObject();
     }
 
-    /// <summary>
-    /// Writes the members of the document into the object that is open in <paramref name="writer"/>, so that a caller can add its own beside
-    /// them. Members equal to their default are left out; identical definitions give identical text.
-    /// </summary>
+    /// <summary>Writes the document's members into the open object of <paramref name="writer"/>, so that callers can add their own. Default values are omitted, and equal definitions produce identical text.</summary>
     public static void Write(Utf8JsonWriter writer, JobDefinition definition) => JobDocumentFields.Write(writer, definition);
 
     /// <summary>The whole document, on one line.</summary>

@@ -4,12 +4,12 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The member <c>after</c> of a document: which jobs this one runs after.</summary>
+/// <summary>Reads and writes the <c>after</c> member, which lists a job's upstream jobs.</summary>
 internal static class JobDocumentAfter
 {
     private const string Example = """{"jobs": ["extract"], "on": "success"}""";
 
-    /// <summary>Null, and a problem, where it is no such object.</summary>
+    /// <summary>Reports a problem and returns null if the member is invalid.</summary>
     public static AfterSchedule? Read(JobDocumentObject document, JobId? own)
     {
         if (document.Has("schedule")) document.Wrong("after", "cannot be combined with schedule; a job runs either on a schedule or after upstream jobs");

@@ -50,7 +50,7 @@ internal static class JobDocumentAlerts
         writer.WriteEndObject();
     }
 
-    // The text becomes a link in pages and notifications, so it must be one as written: Uri alone would trim and escape it.
+    // The text becomes a link in pages and notifications, so it must be valid as written. Uri alone would trim and escape it.
     private static string? WrongRunbook(string text)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "http" or "https", Host.Length: > 0 }

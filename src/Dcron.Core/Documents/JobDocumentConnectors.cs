@@ -20,7 +20,7 @@ internal static class JobDocumentConnectors
             tls.Close();
         }
 
-        // What is there and could not be read has been told already.
+        // A field that is present but unreadable has already been reported, so do not also report it as missing.
         foreach (var problem in ConnectorRules.Check(work).Where(problem => problem.Message != ConnectorRules.Missing || !document.Has(problem.Field)))
             document.Wrong(problem.Field, problem.Message, problem.Example);
         return work;

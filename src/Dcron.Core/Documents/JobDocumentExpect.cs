@@ -4,7 +4,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The member <c>expect</c> of a document.</summary>
+/// <summary>Reads and writes the <c>expect</c> member, which is the job's SLA.</summary>
 internal static class JobDocumentExpect
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);

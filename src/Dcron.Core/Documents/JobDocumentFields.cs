@@ -138,7 +138,7 @@ internal static class JobDocumentFields
         if (!document.Has("schedule")) document.Wrong("schedule", "is missing", ScheduleText.Example);
         if (document.Text("schedule", ScheduleText) is not { } text) return null;
 
-        // A name that is wrong has been reported; the schedule is still worth checking, with any name.
+        // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
         var read = ScheduleParser.TryParse(text, zone, name ?? JobId.Of("job"), out var schedule, out var wrong);
         foreach (var problem in wrong) problems.Add(problem);
         return read && hasZone == zone is not null ? schedule : null;

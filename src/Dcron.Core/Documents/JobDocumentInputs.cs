@@ -6,7 +6,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The member <c>inputs</c> of a document: what a run by hand is asked for.</summary>
+/// <summary>Reads and writes the <c>inputs</c> member: the values that a manual run prompts for.</summary>
 internal static class JobDocumentInputs
 {
     public const int Max = 20;
@@ -67,7 +67,7 @@ internal static class JobDocumentInputs
         var input = new JobInput(name ?? "", item.Word("kind", Kinds) ?? (item.Has("choices") ? InputKind.Choice : InputKind.Text))
         {
             Choices = item.Texts("choices", 100, new TextRule(256, "eu"), ChoicesExample) ?? [],
-            // In YAML nobody puts 5 or true in quotes.
+            // Accept numbers and booleans, because YAML authors rarely quote them.
             Default = item.Take("default") is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } plain
                 ? plain.GetRawText()
                 : item.Text("default", JobInput.Value),

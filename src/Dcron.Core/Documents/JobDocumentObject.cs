@@ -3,10 +3,7 @@ using System.Text.Json;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// One JSON object of a document while it is read. Each member is taken by name and type; what is wrong goes to the problems under its
-/// path, and <see cref="Close"/> reports whatever nobody took.
-/// </summary>
+/// <summary>Reads the members of one JSON object by name and type, and records problems under their paths. <see cref="Close"/> reports the members that were never read.</summary>
 internal sealed class JobDocumentObject
 {
     private readonly Dictionary<string, JsonElement> members = [];
@@ -24,7 +21,7 @@ internal sealed class JobDocumentObject
         }
     }
 
-    /// <summary>Null, and a problem, when the element is no object.</summary>
+    /// <summary>Reports a problem and returns null if the element is not an object.</summary>
     public static JobDocumentObject? Open(JsonElement element, string path, JobDocumentProblems problems, string example)
     {
         if (element.ValueKind == JsonValueKind.Object) return new JobDocumentObject(element, path, problems);
@@ -103,7 +100,7 @@ internal sealed class JobDocumentObject
         return null;
     }
 
-    /// <summary>An object of texts. <paramref name="wrongName"/> says what is wrong with a name of the user's own, or null.</summary>
+    /// <summary>Reads an object of strings. <paramref name="wrongName"/> returns an error for an invalid key, or null.</summary>
     public ImmutableSortedDictionary<string, string>? Map(
         string name, int most, TextRule rule, string example, Func<string, string?> wrongName, bool acceptsScalars = false)
     {
@@ -135,11 +132,11 @@ internal sealed class JobDocumentObject
         return read.ToImmutable();
     }
 
-    /// <summary>The objects of an array; what is no object is reported and left out.</summary>
+    /// <summary>Reads an array of objects. Other items are reported and skipped.</summary>
     public IReadOnlyList<JobDocumentObject> Children(string name, int most, string example) =>
         [.. (Items(name, most, example) ?? []).Select(item => Open(item.Element, PathOf(item.Name), this.problems, example)).OfType<JobDocumentObject>()];
 
-    /// <summary>An array of whole numbers, or one number alone.</summary>
+    /// <summary>Reads an array of integers, or a single integer.</summary>
     public ImmutableArray<int>? Wholes(string name, int most, int least, int greatest, int example)
     {
         if (Take(name) is { ValueKind: JsonValueKind.Number } one) return WholeOf(one, name, least, greatest, example) is { } only ? [only] : null;
@@ -151,14 +148,14 @@ internal sealed class JobDocumentObject
         return read.ToImmutable();
     }
 
-    /// <summary>The member as it stands; null when it is absent or null. Whoever takes a member answers for it.</summary>
+    /// <summary>Returns the raw member, or null if it is absent or null. It marks the member as known, so the caller must validate it.</summary>
     public JsonElement? Take(string name)
     {
         if (!known.Contains(name)) known.Add(name);
         return members.TryGetValue(name, out var element) && element.ValueKind != JsonValueKind.Null ? element : null;
     }
 
-    /// <summary>Reports the members that nobody took. <paramref name="hint"/> may say more about a name than which one is near.</summary>
+    /// <summary>Reports the members that were never read. <paramref name="hint"/> can replace the default spelling suggestion.</summary>
     public void Close(Func<string, string?>? hint = null)
     {
         foreach (var name in members.Keys)
@@ -174,7 +171,7 @@ internal sealed class JobDocumentObject
     private string PathOf(string name) =>
         name.Length == 0 ? this.path : this.path.Length == 0 ? TextRule.Shown(name) : $"{this.path}.{TextRule.Shown(name)}";
 
-    // The items of an array, each with the name by which a problem calls it.
+    // Pairs each array item with its name for problem reports, such as "jobs[0]".
     private List<(JsonElement Element, string Name)>? Items(string name, int most, string example)
     {
         if (Take(name) is not { } element) return null;
@@ -213,7 +210,7 @@ internal sealed class JobDocumentObject
 
     public static bool IsWord(JsonElement element, string word) => element.ValueKind == JsonValueKind.String && StringOf(element) == word;
 
-    // A lone surrogate (as an escape) or bytes that are no UTF-8 come to light only when the text is asked for.
+    // A lone escaped surrogate or invalid UTF-8 is detected only when the string is decoded.
     private static string? StringOf(JsonElement element)
     {
         try

@@ -136,7 +136,7 @@ internal static class JobDocumentPolicies
         writer.WriteEndObject();
     }
 
-    // Tags travel as text in the form name=value.
+    // The characters are restricted because tags are transmitted as name=value text.
     public static string? WrongTag(string name) =>
         name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or '/') ? new TextRule(128).Wrong(name)
         : "is not a valid tag name: expected letters, digits, '_', '-', '.' or '/'";

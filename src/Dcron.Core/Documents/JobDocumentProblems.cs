@@ -1,6 +1,6 @@
 namespace Dcron.Core.Documents;
 
-/// <summary>Gathers what is wrong with one document, up to a bound: a hostile body must not be answered by a larger one.</summary>
+/// <summary>Collects a document's problems, up to a limit, so that a hostile request cannot cause an even larger response.</summary>
 internal sealed class JobDocumentProblems
 {
     private const int Max = 100;

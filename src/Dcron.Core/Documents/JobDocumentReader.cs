@@ -7,7 +7,7 @@ using static Dcron.Core.Documents.JobDocumentPolicies;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads a whole document, or an edit of many jobs. Reading goes on after a problem, so that all problems come at once.</summary>
+/// <summary>Reads a job document or a bulk edit. It continues after a problem, so that all problems are reported at once.</summary>
 internal static class JobDocumentReader
 {
     private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
@@ -18,7 +18,7 @@ internal static class JobDocumentReader
     public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems) =>
         JobDocumentObject.Open(root, "", problems, Example) is { } document ? Read(document, nameFromUrl, problems) : null;
 
-    /// <param name="paused">Only exports say so; see <see cref="JobDocument.WritePause"/>.</param>
+    /// <param name="paused">The job's pause, which only exports contain. See <see cref="JobDocument.WritePause"/>.</param>
     public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems, out Pause? paused)
     {
         paused = null;
@@ -27,7 +27,7 @@ internal static class JobDocumentReader
         return Read(document, nameFromUrl, problems);
     }
 
-    // An edit of many jobs takes what their documents would.
+    // A bulk edit accepts the same values as a job document.
     public static JobEdit ReadEdit(JobDocumentObject document)
     {
         var (none, name) = (ImmutableSortedDictionary<string, string>.Empty, new TextRule(128));

@@ -5,7 +5,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The words by which a document names the values of a setting. One table serves both directions.</summary>
+/// <summary>A two-way mapping between enum values and their names in a document.</summary>
 internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
     where T : struct, Enum
 {
@@ -46,7 +46,7 @@ internal static class JobDocumentWords
 
     public static readonly JobDocumentWords<OutputPlace> OutputPlace = new(("log", Work.OutputPlace.Log), ("file", Work.OutputPlace.File), ("syslog", Work.OutputPlace.Syslog));
 
-    /// <summary>For <c>history.maxAge</c>: no limit by age. The default is a limit, so its absence needs a word.</summary>
+    /// <summary>Disables <c>history.maxAge</c>. A keyword is needed because omitting the field applies the default limit.</summary>
     public const string NoLimit = "none";
 
     /// <summary>For <c>target.nodes</c>: every node that matches.</summary>

@@ -20,11 +20,11 @@ internal static class JobDocumentWork
     internal static readonly TextRule FilePath = new(4096, "/srv/backup");
     internal static readonly TextRule Name = new(64);
 
-    // Less would kill a shell as it starts.
+    // A lower limit would kill a shell at startup.
     private const long LeastMemory = 1L << 20;
     private const long MaxMemory = 1L << 50;
 
-    // Every job gets these from Dcron; a job's own would be overwritten without a word.
+    // Dcron sets these for every job, and would silently overwrite a job's own values.
     private static readonly string[] ReservedVariables =
         ["DCRON_JOB", "DCRON_EXECUTION_ID", "DCRON_ATTEMPT", "DCRON_DUE_TIME", "DCRON_TRIGGER", "DCRON_NODE"];
 
@@ -118,7 +118,7 @@ internal static class JobDocumentWork
         JobDocumentExitCodes.Write(writer, shell);
     }
 
-    // A shell takes the CR of a line end for a part of the last word. One at the end is left by a script that reads commands from a file of Windows.
+    // Remove the CRs of Windows line endings, which a shell treats as part of the last word. Scripts that read Windows files can leave a trailing one.
     private static string? ReadCommand(JobDocumentObject work)
     {
         var command = work.Text("command", Command)?.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\r');

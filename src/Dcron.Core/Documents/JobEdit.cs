@@ -6,7 +6,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The same edit for many jobs. What is null or empty stays as each job has it.</summary>
+/// <summary>A bulk edit of jobs. Null or empty properties leave each job's value unchanged.</summary>
 public sealed record JobEdit
 {
     internal const int MaxLabels = 200;
@@ -21,10 +21,10 @@ public sealed record JobEdit
     /// <summary>0 to 59, or <c>H</c>.</summary>
     public string? Minute { get; init; }
 
-    /// <summary>Zero: none.</summary>
+    /// <summary>Zero removes the timeout.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Zero: none.</summary>
+    /// <summary>Zero removes the jitter.</summary>
     public TimeSpan? Jitter { get; init; }
 
     /// <summary>Attempts after the first.</summary>
@@ -32,14 +32,14 @@ public sealed record JobEdit
 
     public Owner? Owner { get; init; }
 
-    /// <summary>What it sets, such as <c>timeout, labels</c>; empty: nothing.</summary>
+    /// <summary>The names of the fields that the edit sets, such as <c>timeout, labels</c>. Empty if it sets none.</summary>
     public string Fields => string.Join(", ", new (string Name, bool IsSet)[]
     {
         ("tags", Tags.Count + RemoveTags.Length > 0), ("zone", Zone is not null), ("timeout", Timeout is not null), ("retries", Retries is not null),
         ("jitter", Jitter is not null), ("minute", Minute is not null), ("labels", Labels.Count + RemoveLabels.Length > 0), ("owner", Owner is not null),
     }.Where(one => one.IsSet).Select(one => one.Name));
 
-    /// <summary>Reads its JSON form, and lists all that is wrong with it.</summary>
+    /// <summary>Reads an edit from JSON, and reports all of its problems.</summary>
     public static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobEdit? edit, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
@@ -49,7 +49,7 @@ public sealed record JobEdit
         return edit is not null;
     }
 
-    /// <summary>A job gets all of the edit or none of it.</summary>
+    /// <summary>Applies the edit to a job, either completely or not at all.</summary>
     public bool TryApply(JobDefinition job, out JobDefinition edited, [NotNullWhen(false)] out string? whyNot)
     {
         whyNot = Retime(job, out var schedule);
