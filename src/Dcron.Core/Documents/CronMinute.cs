@@ -19,14 +19,21 @@ internal static class CronMinute
     public static int? Number(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n < 60 ? n : null;
 
     /// <summary>The schedule's text with only the minute replaced. <see cref="Of"/> must return a minute for the schedule.</summary>
-    public static string With(Schedule schedule, string minute) => Of(schedule) == minute
-        ? schedule.Text
-        : string.Join($" {UnionSchedule.Separator} ", Parts(schedule).Cast<CronSchedule>().Select(cron =>
+    public static string With(Schedule schedule, string minute)
+    {
+        if (Of(schedule) == minute) return schedule.Text;
+
+        var parts = new List<string>();
+        foreach (var cron in Parts(schedule).Cast<CronSchedule>())
         {
-            var fields = (cron.Text.StartsWith('@') ? cron.Expression : cron.Text).Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+            var text = cron.Text.StartsWith('@') ? cron.Expression : cron.Text;
+            var fields = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
             fields[Place] = minute;
-            return string.Join(' ', fields);
-        }));
+            parts.Add(string.Join(' ', fields));
+        }
+
+        return string.Join($" {UnionSchedule.Separator} ", parts);
+    }
 
     // H(0-7) resolves to a number but is excluded, because another minute could be outside its range.
     private static string MinuteOf(Schedule part) =>

@@ -55,8 +55,10 @@ internal static class JobDocumentExpect
         return zone.Trim();
     }
 
-    private static RunLength? ReadLength(JobDocumentObject expect, string name, string example) =>
-        expect.Take(name) is { } word && JobDocumentObject.IsWord(word, RunLength.UsualWord) ? RunLength.Usual
-        : expect.Duration(name, Shortest, Longest, example) is { } length ? new RunLength(length)
-        : null;
+    private static RunLength? ReadLength(JobDocumentObject expect, string name, string example)
+    {
+        if (expect.Take(name) is { } word && JobDocumentObject.IsWord(word, RunLength.UsualWord)) return RunLength.Usual;
+
+        return expect.Duration(name, Shortest, Longest, example) is { } length ? new RunLength(length) : null;
+    }
 }

@@ -168,8 +168,13 @@ internal sealed class JobDocumentObject
         }
     }
 
-    private string PathOf(string name) =>
-        name.Length == 0 ? this.path : this.path.Length == 0 ? TextRule.Shown(name) : $"{this.path}.{TextRule.Shown(name)}";
+    private string PathOf(string name)
+    {
+        if (name.Length == 0) return this.path;
+
+        var shown = TextRule.Shown(name);
+        return this.path.Length == 0 ? shown : $"{this.path}.{shown}";
+    }
 
     // Pairs each array item with its name for problem reports, such as "jobs[0]".
     private List<(JsonElement Element, string Name)>? Items(string name, int most, string example)
