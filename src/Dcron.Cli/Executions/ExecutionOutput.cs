@@ -12,7 +12,7 @@ internal static class ExecutionOutput
     public static async Task PrintAsync(Session session, string id, bool follow, int? tail, CancellationToken cancel)
     {
         var execution = follow ? await new ExecutionFollow(session, id) { Tail = tail }.RunAsync(cancel) : await session.Api.GetExecutionAsync(id, cancel);
-        // It has been printed as it was written.
+        // The output was already streamed.
         if (follow && session.ForPeople) return;
         var attempts = new List<AttemptResponse>();
         foreach (var attempt in session.ForPeople ? execution.Value.Attempts : []) attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
@@ -34,7 +34,7 @@ internal static class ExecutionOutput
         }
     }
 
-    // One attempt alone is printed as it is, so that its output can be piped; several need a line that tells them apart.
+    // A single attempt is printed without a header, so that its output can be piped.
     private static void PrintOutputs(Terminal terminal, List<AttemptResponse> attempts, int? tail)
     {
         if (attempts.Count == 0) terminal.Note("The execution has no attempts.");

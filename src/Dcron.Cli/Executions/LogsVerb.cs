@@ -70,7 +70,7 @@ internal static class LogsVerb
         { target, follow, since, tail };
     }
 
-    /// <returns>Oldest first. Without <paramref name="since"/>, at most one. Also the oldest execution that is waiting to start.</returns>
+    /// <returns>The executions that ran, oldest first (at most one without <paramref name="since"/>), and the oldest one that is waiting to start.</returns>
     private static async Task<(List<ExecutionResponse> Runs, ExecutionResponse? Waiting)> FindAsync(
         Session session, string job, DateTimeOffset? since, CancellationToken cancel)
     {

@@ -3,18 +3,15 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Executions;
 
-/// <summary>
-/// Prints one attempt's output. Stored output has a symbol in place of each escape character, so that a job cannot control the reader's terminal.
-/// Only colours and styles are turned back, and only on a terminal.
-/// </summary>
-/// <param name="linesToSkip">From the beginning.</param>
+/// <summary>Prints one attempt's output. Stored output has a placeholder for each escape character, so that a job cannot control the user's terminal. Only colour and style sequences are restored, and only on a terminal.</summary>
+/// <param name="linesToSkip">The number of leading lines to omit.</param>
 internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
 {
     private int skipped;
     private string unfinished = "";
     private bool hasStyled;
 
-    /// <summary>How many lines come before the last <paramref name="tail"/>.</summary>
+    /// <summary>The number of lines before the last <paramref name="tail"/> lines.</summary>
     public static int LinesBefore(string output, int? tail) =>
         Math.Max(0, output.AsSpan().Count('\n') + (output is [.., not '\n'] ? 1 : 0) - (tail ?? int.MaxValue));
 
@@ -31,7 +28,7 @@ internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) 
         text = unfinished + text[start..];
         if (terminal.HasColours)
         {
-            // A sequence may be split between two parts of a stream.
+            // An escape sequence may be split across two chunks.
             unfinished = UnfinishedStyle().Match(text).Value;
             hasStyled |= Style().IsMatch(text);
             text = Style().Replace(text[..^unfinished.Length], "\e");

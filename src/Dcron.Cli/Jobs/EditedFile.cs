@@ -4,7 +4,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>A text in a file of its own that only this account can read, for an editor.</summary>
+/// <summary>A temporary owner-only file that the user edits in an external editor.</summary>
 internal sealed class EditedFile
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-").FullName;
@@ -18,7 +18,7 @@ internal sealed class EditedFile
 
     public string Path { get; }
 
-    /// <exception cref="Failure">There is no editor, or it failed.</exception>
+    /// <exception cref="Failure">The editor cannot be started, or it failed.</exception>
     public async Task OpenAsync(Terminal terminal, CancellationToken cancel)
     {
         var editor = new[] { "VISUAL", "EDITOR" }.Select(terminal.Variable).FirstOrDefault(command => !string.IsNullOrWhiteSpace(command));
@@ -28,15 +28,15 @@ internal sealed class EditedFile
             throw Failure.WrongCall($"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}.");
     }
 
-    /// <summary>An empty file means that whoever emptied it has thought better of it.</summary>
+    /// <summary>An emptied file counts as unchanged, because emptying it cancels the edit.</summary>
     public bool IsChanged() => File.ReadAllText(Path) is var now && now != before && !string.IsNullOrWhiteSpace(now);
 
     public void Delete() => Directory.Delete(folder, recursive: true);
 
-    // The variable holds a command line, such as 'code --wait', which the shell splits as its writer expects.
+    // The editor setting is a command line, such as 'code --wait', so a shell must parse it.
     private Process Start(string editor)
     {
-        // cmd.exe does not read the quotes that a list of arguments would be given.
+        // cmd.exe does not understand the quoting that ArgumentList applies.
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"") { UseShellExecute = false }
             : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]) { UseShellExecute = false };

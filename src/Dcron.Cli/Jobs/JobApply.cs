@@ -46,7 +46,7 @@ internal static class JobApply
         JobPuts.ThrowIfRefused(results);
     }
 
-    // Not by PUT, which has no dry run. Every release knows dryRun on the bulk route, and rejects parameters there that it does not know.
+    // Uses the bulk route, because PUT has no dry run. Every release supports dryRun there and rejects unknown parameters.
     private static async Task DryRunAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
         // The bulk route accepts this field of an export, but the real apply would not.
@@ -71,7 +71,7 @@ internal static class JobApply
             [.. results[false].SelectMany(result => result.Item.Problems.Select(problem => $"{result.Put.Place}: job '{result.Put.Name}': {problem}"))]);
     }
 
-    // A job that another one of this file runs after may have been missing for a moment only.
+    // Omit warnings that name a job from this file: an upstream job may have been missing only until it was applied.
     private static void Warn(Terminal terminal, IReadOnlyList<JobPuts.Result> applied)
     {
         var names = applied.Select(r => $"'{r.Put.Name}'").ToList();
@@ -80,7 +80,7 @@ internal static class JobApply
                 terminal.Note($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
     }
 
-    /// <summary>Each document with the job it is about. Nothing is sent unless every one has a name of its own.</summary>
+    /// <summary>Pairs each document with its job name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
     private static List<JobPut> Named(IReadOnlyList<JobFile.Document> documents)
     {
         var (puts, problems) = (new List<JobPut>(), new List<string>());

@@ -8,7 +8,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Runs due times of the past, shows how far that has come, and ends it.</summary>
+/// <summary><c>dcron job backfill</c>: starts, monitors or cancels a backfill.</summary>
 internal static class JobBackfill
 {
     private const int BarWidth = 20;
@@ -79,7 +79,7 @@ internal static class JobBackfill
             throw Failure.Refused($"{last.Failed} of {last.Total} due times did not succeed. Run 'dcron job history {job}' for details.", []);
     }
 
-    // A terminal shows one line that changes; elsewhere each change is a line.
+    // A terminal updates one line in place. Redirected output gets one line per change.
     private static void Show(Terminal terminal, string bar, string progress, bool ended)
     {
         if (!terminal.OutIsTerminal) terminal.Out.WriteLine(progress);

@@ -90,7 +90,7 @@ internal sealed class JobCreate
         if (parsed.GetValue(retries) is < 0 or > MaxRetries) throw UsageErrors.Of(parsed, $"--retries must be from 0 to {MaxRetries}");
         if (parsed.GetValue(retryDelay) is not null && parsed.GetValue(retries) is null) throw UsageErrors.Of(parsed, "--retry-delay requires --retries");
 
-        // Among the job's settings, --timeout reads as the job's timeout, and the job would silently get none.
+        // After 'job create', --timeout looks like the job's timeout, but the job would silently get none.
         var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
         if (parsed.GetValue(timeout) is null && own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name))
             throw Failure.WrongCall("Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'.");
@@ -114,7 +114,7 @@ internal sealed class JobCreate
             ("timeout", parsed.GetValue(timeout)));
     }
 
-    /// <summary>An object without the members that are null or empty collections.</summary>
+    /// <summary>Builds an object, omitting members that are null or empty collections.</summary>
     private static JsonObject Members(params (string Name, JsonNode? Value)[] members) =>
         new(members.Where(member => member.Value is not (null or JsonObject { Count: 0 } or JsonArray { Count: 0 }))
             .Select(member => KeyValuePair.Create(member.Name, member.Value)));

@@ -17,7 +17,7 @@ internal static class JobDelete
             options,
             async (parsed, session, cancel) =>
             {
-                // A name that can be none must not be found after others were deleted.
+                // Validate all names first, so that an invalid one cannot cause a partial deletion.
                 var all = await JobName.ResolveAllAsync(parsed.GetRequiredValue(names), session, cancel);
                 consent.Get(parsed, session.Terminal, $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?");
                 foreach (var name in all)

@@ -8,7 +8,7 @@ using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Opens a job's document in an editor and puts what comes of it, unless the job has been changed meanwhile.</summary>
+/// <summary>Opens a job's document in an editor and saves the result, unless the job was changed concurrently.</summary>
 internal static class JobEdit
 {
     public static Verb Build(GlobalOptions options)
@@ -53,7 +53,7 @@ internal static class JobEdit
             }
             catch (Failure failure) when (WantsAnotherTry(session.Terminal, failure))
             {
-                // The editor opens again on the same text.
+                // Reopen the editor with the user's edits.
             }
             catch (Failure failure)
             {
@@ -75,7 +75,7 @@ internal static class JobEdit
 
     private static bool WantsAnotherTry(Terminal terminal, Failure failure)
     {
-        // Where the job has been changed meanwhile, the same text would be refused again.
+        // After a concurrent change to the job, any retry would be rejected too.
         if (!terminal.CanAsk || failure.ExitCode == ExitCode.Unreachable || failure.Status == (int)HttpStatusCode.PreconditionFailed) return false;
         terminal.Note(failure.Message);
         foreach (var detail in failure.Details) terminal.Note("  " + detail);

@@ -33,7 +33,7 @@ internal static class JobHistory
         { name, limit, since };
     }
 
-    // What is armed for a due time ahead would push what happened off the list; 'job show' has it.
+    // Executions that are only armed would push past ones off the list. 'job show' lists them.
     private static bool HasBegun(ExecutionResponse execution) => execution.Attempts.Count == 0 || execution.Attempts.Any(attempt => attempt.State != "armed");
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)

@@ -71,7 +71,7 @@ internal static class JobList
         if (isStale) terminal.Note("This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'.");
     }
 
-    // A whole warning would wrap every row on a terminal. 'dcron job show' has it.
+    // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
     private static string[] Row(JobResponse job, JobOutline outline, bool isShort) =>
     [
         outline.Name, Schedule(outline), outline.Timezone, State(job), job.Next is [var next, ..] ? next.Text() : "",
@@ -79,7 +79,7 @@ internal static class JobList
         Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue), Source(outline),
     ];
 
-    /// <summary>Empty: no watched crontab defines the job.</summary>
+    /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>
     public static string Source(JobOutline job) => job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Some(crontab.Nodes)}" : "";
 
     public static string State(JobResponse job) =>
@@ -88,7 +88,7 @@ internal static class JobList
         : job.State.Length > 0 ? job.State
         : job.Open.Count > 0 ? "running" : "";
 
-    // As the server words it: after a, b (failure, any).
+    // Dependencies use the server's format, such as "after a, b (failure, any)".
     public static string Schedule(JobOutline job)
     {
         if (job.After is not { } after) return job.Schedule;

@@ -9,7 +9,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Pauses and resumes jobs: those named, one after the other, or all with a label.</summary>
+/// <summary>Pauses and resumes jobs, by name or by label.</summary>
 internal static class JobPauses
 {
     public static Verb Pause(GlobalOptions options)
@@ -70,8 +70,8 @@ internal static class JobPauses
     private static Option<string?> Label() =>
         new("--label") { Description = "Select all jobs with this label, including jobs that get the label later.", HelpName = "NAME=VALUE" };
 
-    /// <summary>The label; null: jobs are named.</summary>
-    /// <exception cref="Failure">Neither is given, or both.</exception>
+    /// <summary>The selected label, or null if jobs are selected by name.</summary>
+    /// <exception cref="Failure">Neither or both of job names and a label were given.</exception>
     private static JobLabel? Labelled(ParseResult parsed, Argument<string[]> names, Option<string?> label)
     {
         var named = parsed.GetValue(names) is { Length: > 0 };
@@ -99,7 +99,7 @@ internal static class JobPauses
         }
     }
 
-    // The server names the pause by its id, which nobody has typed.
+    // The server's error refers to the pause by an ID that the user never typed, so it is reworded.
     private static async Task<Response<PauseResponse>> LiftAsync(DcronApiClient api, JobLabel label, CancellationToken cancel)
     {
         var id = PauseRule.IdOf(label);
@@ -115,13 +115,13 @@ internal static class JobPauses
         }
     }
 
-    /// <param name="send">Changes the job of a name.</param>
-    /// <param name="done">Says what has become of a job, by the server's answer and its name.</param>
+    /// <param name="send">Sends the change for the named job.</param>
+    /// <param name="done">Formats the result message from the response and the job name.</param>
     private static async Task EachAsync(
         ParseResult parsed, Argument<string[]> names, Session session, Func<string, Task<Response<JobResponse>>> send,
         Func<JobResponse, string, string> done, CancellationToken cancel)
     {
-        // A name that can be none must not be found after half of the others were changed.
+        // Validate all names first, so that an invalid one cannot cause a partial change.
         foreach (var name in await JobName.ResolveAllAsync(parsed.GetValue(names)!, session, cancel))
         {
             var answer = await send(name);

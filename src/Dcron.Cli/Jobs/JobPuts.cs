@@ -6,28 +6,28 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>A job document on its way to the server.</summary>
-/// <param name="Place">Where it was written, for messages, such as <c>line 7</c>.</param>
+/// <summary>A job document to send to the server.</summary>
+/// <param name="Place">Its location for error messages, such as <c>line 7</c>.</param>
 internal sealed record JobPut(JobId Name, string Json, string Place);
 
-/// <summary>Sends many job documents, several at a time.</summary>
+/// <summary>Sends job documents in parallel.</summary>
 internal static class JobPuts
 {
-    /// <param name="Answer">Null when refused.</param>
+    /// <param name="Answer">Null if the document was rejected.</param>
     public sealed record Result(JobPut Put, Response<JobResponse>? Answer, Failure? Refusal)
     {
-        /// <summary><c>created</c>, <c>updated</c> or <c>unchanged</c>; empty when refused.</summary>
+        /// <summary><c>created</c>, <c>updated</c> or <c>unchanged</c>. Empty if the document was rejected.</summary>
         public string Change => ValueText.Change(Answer?.Value.Change);
 
         public IReadOnlyList<string> Unreached => Answer?.Value.Unreached ?? [];
     }
 
-    /// <summary>Sends all of them, also when some are refused; the results are in the order of the documents.</summary>
-    /// <exception cref="Failure">The server cannot be reached any more, or has no scheduler; what was sent before stands.</exception>
+    /// <summary>Sends all documents, even if some are rejected. Results are in document order.</summary>
+    /// <exception cref="Failure">The server or the scheduler is unavailable. Documents already sent stay applied.</exception>
     public static Task<IReadOnlyList<Result>> SendAsync(Session session, IReadOnlyList<JobPut> puts, CancellationToken cancel) =>
         SendAsync(puts, (put, stop) => session.Api.PutJobAsync(put.Name.Value, put.Json, cancel: stop), cancel);
 
-    /// <summary>The same, for jobs that take more than one plain request.</summary>
+    /// <summary>Sends all documents with a custom operation, for jobs that need more than a plain PUT.</summary>
     public static async Task<IReadOnlyList<Result>> SendAsync(
         IReadOnlyList<JobPut> puts, Func<JobPut, CancellationToken, Task<Response<JobResponse>>> send, CancellationToken cancel, Action? onEach = null)
     {
@@ -41,7 +41,7 @@ internal static class JobPuts
         return results;
     }
 
-    /// <exception cref="Failure">Some were refused; each is listed with every reason.</exception>
+    /// <exception cref="Failure">Some documents were rejected. The failure lists each with its reasons.</exception>
     public static void ThrowIfRefused(IReadOnlyList<Result> results)
     {
         var refused = results.Where(result => result.Refusal is not null).ToList();

@@ -7,7 +7,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Brings deleted jobs back: those named, or all that were deleted since a time.</summary>
+/// <summary>Restores deleted jobs, by name or by deletion time.</summary>
 internal static class JobRestore
 {
     public static Verb Build(GlobalOptions options)
@@ -45,7 +45,7 @@ internal static class JobRestore
         { names, since };
     }
 
-    // The server's messages point to an API route.
+    // Rewords the server's errors, which refer to an API route.
     private static async Task<Response<JobResponse>> RestoreAsync(Session session, string name, CancellationToken cancel)
     {
         try
@@ -67,7 +67,7 @@ internal static class JobRestore
         var jobs = session.Api.ListDeletedJobsAsync(cancel);
         return session.PrintListAsync(jobs, job => job.Name, async () =>
         {
-            // Scripts take the rest of a line for the schedule, so only a terminal shows the command.
+            // Scripts treat the rest of the line as the schedule, so the command is shown only on a terminal.
             var columns = session.Terminal.OutIsTerminal ? 5 : 4;
             var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
             await foreach (var job in jobs.Select(item => item.Value))

@@ -93,7 +93,7 @@ internal static class JobRun
         }
     }
 
-    // When following, standard output carries the job's output alone.
+    // When following, standard output carries only the job's output.
     private static async Task WaitAsync(Session session, string id, bool follow, CancellationToken cancel)
     {
         (follow || !session.ForPeople ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);

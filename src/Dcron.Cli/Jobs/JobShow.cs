@@ -10,7 +10,7 @@ namespace Dcron.Cli.Jobs;
 
 internal static class JobShow
 {
-    /// <summary>What the server adds to the document; the rest is the user's, also what this program does not know of.</summary>
+    /// <summary>The fields that the server adds. All others belong to the job document, including those unknown to this client.</summary>
     private static readonly string[] ServerOwned =
         [.. typeof(JobResponse).GetConstructors()[0].GetParameters().Select(member => JsonMembers.NameOf(member.Name!))];
 
@@ -34,7 +34,7 @@ internal static class JobShow
         { name, document };
     }
 
-    /// <summary>The members of a job view that make up its document.</summary>
+    /// <summary>Extracts the job document from a job response.</summary>
     public static JsonElement DocumentOf(JsonElement job) => JsonOutput.Element(json =>
     {
         json.WriteStartObject();
@@ -61,7 +61,7 @@ internal static class JobShow
     private static void Print(Terminal terminal, JobResponse job, JsonElement json, IReadOnlyList<AlertResponse> firing)
     {
         var facts = new Facts();
-        // Not through DocumentOf: starting a JSON writer would slow down the command.
+        // Filter inline instead of extracting the document: starting a JSON writer would slow down the command.
         foreach (var member in json.EnumerateObject())
             if (!ServerOwned.Contains(member.Name)) Add(facts, member.Name, member.Value);
 
@@ -101,7 +101,7 @@ internal static class JobShow
         return $"{join.Due.Text()} {join.Suffix}".TrimEnd() + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
     }
 
-    // work {kind, command} becomes "work.kind" and "work.command": the names that problems use, too.
+    // Flattens nested objects to dotted names, such as "work.kind", which validation errors also use.
     public static void Add(Facts facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)

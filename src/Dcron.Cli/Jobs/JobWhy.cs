@@ -6,7 +6,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Why a job ran at its due times, or did not; and why it would not run now.</summary>
+/// <summary><c>dcron why</c>: explains why a job did or did not run, and what currently blocks it.</summary>
 internal static class JobWhy
 {
     public static Verb Build(GlobalOptions options)
@@ -81,7 +81,7 @@ internal static class JobWhy
             PrintEntry(terminal, entry);
         }
 
-        // Only what is asked of the present needs what holds now.
+        // The current state matters only for due times that are unfinished or pending.
         if (entries.Any(entry => entry.Outcome is "Open" or "Pending"))
         {
             terminal.Out.WriteLine();
@@ -105,10 +105,10 @@ internal static class JobWhy
         if (entry.ExecutionId is { Length: > 0 } id) terminal.Note($"Run 'dcron execution output {id}' to see its output.");
     }
 
-    // What follows a run by hand is told apart from what is due in the same second.
+    // The suffix distinguishes a run triggered by a manual upstream run from one that is due in the same second.
     private static string Due(AccountingEntryResponse entry) => $"{entry.Due.Text()} {entry.Suffix}".TrimEnd();
 
-    // Nobody counts the milliseconds of an hour.
+    // Delays of 10 s or more are truncated to whole seconds.
     private static string Late(AccountingEntryResponse entry)
     {
         if (!DurationText.TryParse(entry.Late, out var late) || late < TimeSpan.FromSeconds(10)) return entry.Late ?? "";

@@ -4,10 +4,10 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>When a schedule would be due, before any job has it.</summary>
+/// <summary><c>dcron preview</c>: lists a schedule's due times without creating a job.</summary>
 internal static class SchedulePreview
 {
-    // The name by which the server resolves H when it is given none.
+    // The job name that the server uses to resolve H if none is given.
     private const string DefaultName = "preview";
 
     public static Verb Build(GlobalOptions options)

@@ -4,7 +4,7 @@ using Dcron.Cli.Pbm;
 
 namespace Dcron.Cli.Login;
 
-/// <summary>A line that is typed without an echo, so that it stays out of what the terminal keeps.</summary>
+/// <summary>Reads a line without echo, so that it stays out of the terminal's scrollback.</summary>
 internal static class HiddenLine
 {
     /// <exception cref="OperationCanceledException">Ctrl+C or Ctrl+D was pressed.</exception>
