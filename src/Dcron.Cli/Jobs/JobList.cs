@@ -72,21 +72,29 @@ internal static class JobList
     }
 
     // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
-    private static string[] Row(JobResponse job, JobOutline outline, bool isShort) =>
-    [
-        outline.Name, Schedule(outline), outline.Timezone, State(job), job.Next is [var next, ..] ? next.Text() : "",
-        job.Last is [var last, ..] ? last.Marked ? "Marked" : last.Outcome : "",
-        Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue), Source(outline),
-    ];
+    private static string[] Row(JobResponse job, JobOutline outline, bool isShort)
+    {
+        var nextDue = job.Next is [var next, ..] ? next.Text() : "";
+        var lastOutcome = job.Last switch
+        {
+            [{ Marked: true }, ..] => "Marked",
+            [var last, ..] => last.Outcome,
+            _ => "",
+        };
+        var warnings = Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
+        return [outline.Name, Schedule(outline), outline.Timezone, State(job), nextDue, lastOutcome, warnings, Source(outline)];
+    }
 
     /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>
     public static string Source(JobOutline job) => job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Some(crontab.Nodes)}" : "";
 
-    public static string State(JobResponse job) =>
-        job.Fault is { Length: > 0 } ? "quarantined"
-        : job.Paused is not null ? "paused"
-        : job.State.Length > 0 ? job.State
-        : job.Open.Count > 0 ? "running" : "";
+    public static string State(JobResponse job)
+    {
+        if (job.Fault is { Length: > 0 }) return "quarantined";
+        if (job.Paused is not null) return "paused";
+        if (job.State.Length > 0) return job.State;
+        return job.Open.Count > 0 ? "running" : "";
+    }
 
     // Dependencies use the server's format, such as "after a, b (failure, any)".
     public static string Schedule(JobOutline job)

@@ -38,8 +38,10 @@ internal static class JobNext
         { name, count };
     }
 
-    private static string Line(DueTimeResponse time) =>
-        time.Excluded is { Length: > 0 } reason ? $"{time.Due.Text()}  skipped: {reason}"
-        : time.StartAt == time.Due ? time.Due.Text()
-        : $"{time.Due.Text()}  starts {time.StartAt.Text()}";
+    private static string Line(DueTimeResponse time)
+    {
+        var due = time.Due.Text();
+        if (time.Excluded is { Length: > 0 } reason) return $"{due}  skipped: {reason}";
+        return time.StartAt == time.Due ? due : $"{due}  starts {time.StartAt.Text()}";
+    }
 }

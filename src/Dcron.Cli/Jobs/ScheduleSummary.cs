@@ -9,10 +9,13 @@ namespace Dcron.Cli.Jobs;
 internal static class ScheduleSummary
 {
     /// <summary>For example, <c>on weekdays at 04:30, UTC</c>. Null without a terminal, or if this version cannot parse the schedule.</summary>
-    public static string? Of(Terminal terminal, string text, string zone, string name) =>
-        terminal.OutIsTerminal && JobId.TryOf(name, out var job) && ScheduleParser.TryParse(text, zone.Length > 0 ? zone : null, job, out var schedule, out _)
-            ? ScheduleWords.Of(schedule).TrimEnd(',') + (ScheduleWords.ZoneOf(schedule) is { } named ? $", {named}" : "")
-            : null;
+    public static string? Of(Terminal terminal, string text, string zone, string name)
+    {
+        if (!terminal.OutIsTerminal || !JobId.TryOf(name, out var job)) return null;
+        if (!ScheduleParser.TryParse(text, zone.Length > 0 ? zone : null, job, out var schedule, out _)) return null;
+        var words = ScheduleWords.Of(schedule).TrimEnd(',');
+        return ScheduleWords.ZoneOf(schedule) is { } zoneName ? $"{words}, {zoneName}" : words;
+    }
 
     /// <summary>The description in parentheses, to append to a saved job's name. Empty if there is none.</summary>
     public static string Suffix(Terminal terminal, Response<JobResponse> saved)
