@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Settings that each node reads from its own configuration and that must be the same on all of a role: whichever node schedules goes by its own.</summary>
+/// <summary>Settings that must be equal on all nodes of a role, because each node reads its own configuration and the active scheduler uses its own values.</summary>
 public static class AgreedSettings
 {
-    /// <summary>What is not the same, by setting: which nodes have which value. Pure.</summary>
-    /// <param name="nodes">Each node's name and what it says of its settings; one that says nothing of a setting, such as an older release, is not counted.</param>
+    /// <summary>Finds the settings that differ, with the nodes that have each value.</summary>
+    /// <param name="nodes">Each node's name and reported settings. A node that does not report a setting, such as an older release, is ignored for it.</param>
     public static ImmutableArray<Disagreement> Find(IEnumerable<(string Node, ImmutableSortedDictionary<string, string> Settings)> nodes) =>
         [.. from said in nodes.SelectMany(n => n.Settings.Select(s => (n.Node, s.Key, s.Value)))
             group said by said.Key into setting
@@ -18,14 +18,14 @@ public static class AgreedSettings
 }
 
 /// <summary>A setting that is not the same on all nodes.</summary>
-/// <param name="Setting">Its key, as <c>dcron.limits.cluster</c>.</param>
+/// <param name="Setting">The setting's key, such as <c>dcron.limits.cluster</c>.</param>
 /// <param name="Values">The nodes that have each value.</param>
 public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
 {
     /// <summary>A sentence without its full stop.</summary>
     public string Text => $"{Setting} is {Said(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
 
-    /// <summary>The same, of one node. Completes "node n1: ...".</summary>
+    /// <summary>Describes the mismatch from one node's point of view. Completes "node n1: ...".</summary>
     public string OfNode(string node)
     {
         var own = Values.First(v => v.Value.Contains(node));

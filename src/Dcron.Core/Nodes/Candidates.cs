@@ -2,21 +2,21 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Which nodes an execution could have gone to, and why others could not.</summary>
-/// <param name="Names">The first of them, by name.</param>
-/// <param name="Count">How many there were in all.</param>
-/// <param name="Others">The first of the nodes that were none.</param>
-/// <param name="OtherCount">How many those were in all.</param>
+/// <summary>The nodes that were eligible for an execution, and why the others were not.</summary>
+/// <param name="Names">The first eligible nodes, ordered by name.</param>
+/// <param name="Count">The total number of eligible nodes.</param>
+/// <param name="Others">The first ineligible nodes.</param>
+/// <param name="OtherCount">The total number of ineligible nodes.</param>
 public sealed record Candidates(ImmutableArray<string> Names, int Count, ImmutableArray<NoCandidate> Others, int OtherCount)
 {
-    /// <summary>More names of a kind are not told, only how many there were.</summary>
+    /// <summary>The maximum number of names in each list.</summary>
     public const int MaxTold = 10;
 
     internal const string Drained = "it was being drained";
 
-    /// <param name="standing">As <see cref="Roster.At"/> has it.</param>
-    /// <param name="without">Nodes that do not run work.</param>
-    /// <param name="excluded">Why a node that would match was left out all the same; null: it was not.</param>
+    /// <param name="standing">The executor states from <see cref="Roster.At"/>.</param>
+    /// <param name="without">Nodes without the executor role.</param>
+    /// <param name="excluded">Returns why a matching node was still excluded, or null if it was not.</param>
     public static Candidates Of(Target target, IReadOnlyDictionary<string, RosterChange> standing, IEnumerable<string> without, Func<string, string?> excluded)
     {
         var names = new List<string>();
@@ -36,7 +36,7 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
         return new Candidates([.. names.Take(MaxTold)], names.Count, [.. others.Take(MaxTold)], others.Count);
     }
 
-    /// <summary>The tags of a target that no node has, as <c>name=value</c>.</summary>
+    /// <summary>The target's tags that no node has, as <c>name=value</c>.</summary>
     public static ImmutableArray<string> TagsNobodyHas(Target target, IEnumerable<RosterChange> nodes)
     {
         var known = nodes.Where(n => n.Standing != NodeStanding.Gone).ToList();
@@ -65,6 +65,6 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
     public override int GetHashCode() => HashCode.Combine(Count, OtherCount);
 }
 
-/// <summary>A node that an execution could not go to.</summary>
+/// <summary>A node that was not eligible for an execution.</summary>
 /// <param name="Reason">Completes "node n1: ...".</param>
 public sealed record NoCandidate(string Node, string Reason);

@@ -1,6 +1,6 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>A node that has the connectors gives itself this tag, and their work asks for it.</summary>
+/// <summary>The tag that a node sets when the connectors are installed, and that connector jobs require.</summary>
 public static class ConnectorTag
 {
     public const string Name = "dcron-connectors", Value = "on";
@@ -9,7 +9,7 @@ public static class ConnectorTag
 
     public static Target AddTo(Target target) => target with { Tags = target.Tags.SetItem(Name, Value) };
 
-    /// <summary>To follow a sentence about the tags that nodes lack.</summary>
+    /// <summary>A remedy to append to a message about missing tags, or empty if this tag is not the problem.</summary>
     public static string Advice(Target target, IEnumerable<NodeInfo> nodes) =>
         target.Tags.ContainsKey(Name) && !nodes.Any(node => node.Tags.ContainsKey(Name)) ? $"; {Remedy}" : "";
 }

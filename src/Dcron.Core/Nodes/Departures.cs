@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Whether nodes can be taken out of the cluster, or the scheduler off its node, without harm. Pure. Each says why not, as a sentence; null: they can.</summary>
+/// <summary>Safety checks for removing a node or handing over the active scheduler. Each returns an objection as a sentence, or null if the operation is safe.</summary>
 public static class Departures
 {
     public static string? WhyNotLeave(NodeView node, ImmutableArray<NodeView> nodes) =>
@@ -10,7 +10,7 @@ public static class Departures
             ? $"'{node.Name}' is the only scheduler node that is up. Without it, no jobs are scheduled."
             : null;
 
-    /// <param name="down">Those that are to count as dead.</param>
+    /// <param name="down">The nodes to be declared dead.</param>
     public static string? WhyNotDown(IReadOnlyCollection<NodeView> down, ImmutableArray<NodeView> nodes)
     {
         if (down.FirstOrDefault(n => n.Status != Unreachable) is { } living)
@@ -23,7 +23,7 @@ public static class Departures
             + "If they are still running, they are the surviving side of the partition, and jobs would run twice. Confirm that they are stopped first.";
     }
 
-    /// <param name="scheduler">The node that schedules now.</param>
+    /// <param name="scheduler">The node with the active scheduler.</param>
     public static string? WhyNotHandOver(NodeView scheduler, ImmutableArray<NodeView> nodes)
     {
         if (!nodes.Any(n => n.Name != scheduler.Name && IsScheduler(n) && IsUp(n)))

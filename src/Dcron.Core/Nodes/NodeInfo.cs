@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>One process of an executor between its start and its end. A restarted node is another incarnation.</summary>
+/// <summary>Identifies one process of a node. A restarted node has a new incarnation.</summary>
 public readonly record struct Incarnation(long Value)
 {
-    /// <summary>Stands for a node's own planner in the mirror of a plain crontab line. No process has this value.</summary>
+    /// <summary>Represents a node's local planner in the mirror of a per-node crontab line. No process has this value.</summary>
     public static readonly Incarnation Local = new(long.MinValue);
 
     public override string ToString() => Value.ToString("x");
@@ -15,9 +15,9 @@ public readonly record struct Incarnation(long Value)
 /// <param name="Name">The node's name, unique in the cluster.</param>
 public sealed record NodeInfo(string Name, Incarnation Incarnation, ImmutableSortedDictionary<string, string> Tags)
 {
-    /// <summary>Attempts that are armed, waiting or running there, as far as they are known.</summary>
+    /// <summary>The known number of attempts that are armed, waiting or running on the node.</summary>
     public int Busy { get; init; }
 
-    /// <summary>How many attempts may run there at once; 0: it has not said yet.</summary>
+    /// <summary>The maximum number of concurrent attempts, or 0 if the node has not reported it yet.</summary>
     public int Capacity { get; init; }
 }

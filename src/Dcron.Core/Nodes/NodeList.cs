@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Executors in order of name, one of each, indexed so that choosing among thousands costs what choosing among three does. Not thread-safe.</summary>
+/// <summary>Executors sorted by unique name, and indexed so that the cost of choosing one does not grow with their number. Not thread-safe.</summary>
 public sealed class NodeList : IReadOnlyList<NodeInfo>
 {
     private readonly Group all = new([]);
@@ -21,7 +21,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
 
     public NodeInfo? Find(Incarnation process) => byProcess.GetValueOrDefault(process)?.Node;
 
-    /// <summary>In the place of any of its name.</summary>
+    /// <summary>Adds the node, or replaces the node with the same name.</summary>
     public void Set(NodeInfo node)
     {
         if (byProcess.TryGetValue(node.Incarnation, out var seat) && ReferenceEquals(seat.Node.Tags, node.Tags))
@@ -51,7 +51,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         byTags.Clear();
     }
 
-    /// <summary>Those that have all these tags; good until the next change.</summary>
+    /// <summary>The nodes that have all these tags. The result is valid until the next change.</summary>
     public IReadOnlyList<NodeInfo> With(ImmutableSortedDictionary<string, string> tags)
     {
         if (tags.IsEmpty) return all;
@@ -70,7 +70,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>One of some nodes as a list, which is made once where they come from here.</summary>
+    /// <summary>One node as a single-element list. Allocates nothing if the nodes come from this index.</summary>
     internal static IReadOnlyList<NodeInfo> Only(IReadOnlyList<NodeInfo> nodes, int index) => nodes is Group group ? group.Only(index) : [nodes[index]];
 
     private static int HashOf(ImmutableSortedDictionary<string, string> tags)

@@ -29,7 +29,7 @@ public static class NodeProblems
         return profile?.ReloadProblem is { } reload ? problems.Add("reload", Shorten(reload)) : problems;
     }
 
-    /// <summary>As many whole problems as fit, and the number of the others.</summary>
+    /// <summary>Joins as many complete problems as fit, followed by the number of omitted ones.</summary>
     public static string Join(IReadOnlyList<string> problems)
     {
         var length = More(99999).Length;
@@ -40,7 +40,7 @@ public static class NodeProblems
     }
 
     /// <summary>The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many nodes is then listed once.</summary>
-    /// <param name="nodes">Null: the node has no problem. Empty: <see cref="LimitCauses"/> has removed them.</param>
+    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitCauses"/> has removed them.</param>
     public static ILookup<string, string> ByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
         (from node in nodes
          from problem in node.Problems is "" ? ["see the log for the problems"] : Split(node.Problems)

@@ -7,9 +7,9 @@ namespace Dcron.Core.Nodes;
 /// <param name="Settings">As <see cref="NodeRoles.SettingsOf"/> returns them.</param>
 public sealed record NodeProfile(long Revision, ImmutableSortedDictionary<string, string> Tags, ImmutableSortedDictionary<string, string> Settings)
 {
-    /// <summary>Why the node's last reload failed, or which settings still need a restart; null: all of it is in effect.</summary>
+    /// <summary>Why the last reload failed, or which settings still need a restart. Null if everything is in effect.</summary>
     public string? ReloadProblem { get; init; }
 
-    /// <summary>What other users of the node's machine can read or run, as from <see cref="NodeProblems.Join"/>; null: nothing.</summary>
+    /// <summary>What other users of the node's machine can read or run, formatted by <see cref="NodeProblems.Join"/>. Null if nothing is exposed.</summary>
     public string? Exposure { get; init; }
 }

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Which nodes somebody looks for; null asks for nothing.</summary>
-/// <param name="Text">Words, each of which is in the name, the address, the version or a tag, in any case.</param>
-/// <param name="Tags">Each as <c>name=value</c>; a name alone stands for any value, and <c>name=</c> for none.</param>
+/// <summary>A filter for nodes. A null criterion matches every node.</summary>
+/// <param name="Text">Words that must each occur in the name, address, version or a tag, ignoring case.</param>
+/// <param name="Tags">Each is <c>name=value</c>. A bare name matches any value, and <c>name=</c> matches nodes without a value.</param>
 /// <param name="Status">One of <see cref="Statuses"/>.</param>
 public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string? Role, string? Status)
 {
@@ -17,7 +17,7 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
         return [.. nodes.Where(n => (Role is null || n.Roles.Contains(Role)) && HasStatus(n) && tags.All(t => Has(n, t)) && words.All(w => Says(n, w)))];
     }
 
-    /// <summary>Those that need a look, and then members, before all others: for where only the first are shown.</summary>
+    /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>
     public static IEnumerable<NodeView> NotableFirst(IEnumerable<NodeView> nodes) =>
         nodes.OrderBy(n => n.Status != "up" ? 0 : n.Warning is not null ? 1 : !n.IsLinked ? 2 : 3);
 
@@ -39,11 +39,11 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
         .Concat(node.Tags.Select(tag => $"{tag.Key}={tag.Value}")).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 }
 
-/// <summary>The nodes that have one value of a tag, counted together.</summary>
-/// <param name="Value">Null: they lack the tag.</param>
+/// <summary>Totals for the nodes that share one value of a tag.</summary>
+/// <param name="Value">Null for the nodes without the tag.</param>
 public sealed record NodeGroup(string? Value, int Nodes, int Up, int Drained, long Armed, long Running, long Queued)
 {
-    /// <summary>In order of value; those without one last.</summary>
+    /// <summary>Groups nodes by a tag, ordered by value. Nodes without the tag come last.</summary>
     public static List<NodeGroup> By(string tag, IEnumerable<NodeView> nodes) =>
     [
         .. nodes.GroupBy(n => n.Tags.GetValueOrDefault(tag)).OrderBy(g => g.Key is null).ThenBy(g => g.Key, StringComparer.Ordinal).Select(g => new NodeGroup(

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>What a node says of itself in gossip: the parts it plays, its name and its tags, all as role strings.</summary>
+/// <summary>Encodes a node's roles, name, tags and settings as Akka role strings for gossip.</summary>
 public static class NodeRoles
 {
     public const string Scheduler = "scheduler";
@@ -15,31 +15,31 @@ public static class NodeRoles
 
     public static ImmutableArray<string> All { get; } = [Scheduler, Executor, Api];
 
-    /// <param name="settings">Those that must be the same on other nodes. Nodes that agree have them in common, so gossip carries each once.</param>
+    /// <param name="settings">Settings that must match on other nodes. Equal values give equal strings, which gossip carries only once.</param>
     public static IEnumerable<string> Encode(
         IEnumerable<string> roles, string name, IEnumerable<KeyValuePair<string, string>> tags, IEnumerable<KeyValuePair<string, string>> settings) =>
         [.. roles, NamePrefix + name, .. tags.Select(t => $"{TagPrefix}{t.Key}={t.Value}"), .. settings.Select(s => $"{SettingPrefix}{s.Key}={s.Value}")];
 
-    /// <summary>The parts it plays, without name, tags and settings.</summary>
+    /// <summary>The node's actual roles, without its name, tags and settings.</summary>
     public static ImmutableArray<string> PartsOf(IEnumerable<string> encoded) =>
         [.. encoded.Where(r => !r.StartsWith(NamePrefix, StringComparison.Ordinal) && !r.StartsWith(TagPrefix, StringComparison.Ordinal) && !r.StartsWith(SettingPrefix, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)];
 
-    /// <summary>The node's name; null where it says none.</summary>
+    /// <summary>The node's name, or null if it advertises none.</summary>
     public static string? NameOf(IEnumerable<string> encoded) =>
         encoded.FirstOrDefault(r => r.StartsWith(NamePrefix, StringComparison.Ordinal))?[NamePrefix.Length..];
 
     public static ImmutableSortedDictionary<string, string> TagsOf(IEnumerable<string> encoded) => PairsOf(encoded, TagPrefix);
 
-    /// <summary>What it says of settings that must be the same on other nodes, by key.</summary>
+    /// <summary>The advertised settings that must match on other nodes, by key.</summary>
     public static ImmutableSortedDictionary<string, string> SettingsOf(IEnumerable<string> encoded) => PairsOf(encoded, SettingPrefix);
 
-    /// <summary>A scheduler node that says so keeps the list of scheduler nodes in the store.</summary>
+    /// <summary>Advertised by a scheduler node that maintains the membership table in the store.</summary>
     public static readonly KeyValuePair<string, string> ListKept = new("membership", "list");
 
     public static bool KeepsList(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ListKept.Key}={ListKept.Value}");
 
-    /// <summary>A scheduler node that says so takes links of executors, and an api node can ask those.</summary>
+    /// <summary>Advertised by a scheduler node that accepts linked executors, and by an API node that can query them.</summary>
     public static readonly KeyValuePair<string, string> LinksKnown = new("links", "on");
 
     public static bool KnowsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksKnown.Key}={LinksKnown.Value}");
@@ -54,16 +54,16 @@ public static class NodeRoles
 
     public static bool KnowsChanges(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ChangesKnown.Key}={ChangesKnown.Value}");
 
-    /// <summary>A scheduler node with this role knows the commands that release 0.4.0 has added.</summary>
+    /// <summary>Advertised by a scheduler node that supports the commands added in release 0.4.0.</summary>
     public static readonly KeyValuePair<string, string> Release4 = new("commands-4", "on");
 
     public static bool IsOlderScheduler(IReadOnlySet<string> encoded) =>
         encoded.Contains(Scheduler) && !encoded.Contains($"{SettingPrefix}{Release4.Key}={Release4.Value}");
 
-    /// <summary>A scheduler node that says so reads compressed journal entries and packed history, and lets them be written.</summary>
+    /// <summary>Advertised by a scheduler node that can read compressed journal entries and packed history, and allows writing them.</summary>
     public static readonly KeyValuePair<string, string> NewFormats = new("formats-2", "on");
 
-    /// <summary>A member that says so reads <see cref="StoreFormat.V3"/>, and lets it be stored and sent.</summary>
+    /// <summary>Advertised by a member that can read <see cref="StoreFormat.V3"/>, and allows storing and sending it.</summary>
     public static readonly KeyValuePair<string, string> Format3 = new("formats-3", "on");
 
     /// <summary>Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every member.</summary>

@@ -3,11 +3,11 @@ using System.Globalization;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>A node as it is shown.</summary>
+/// <summary>A node's state, as shown to users.</summary>
 /// <param name="Address">Host and port of remoting, as <c>10.0.0.1:4053</c>.</param>
 /// <param name="Status">Membership in lower case: <c>joining</c>, <c>up</c>, <c>leaving</c>, <c>exiting</c>, <c>down</c>; <c>unreachable</c> overrides them.</param>
-/// <param name="Running">Attempts running there now; null where the node is no executor or has not reported yet.</param>
-/// <param name="ClockOffset">The node's clock less the asked scheduler node's, as last measured.</param>
+/// <param name="Running">The number of running attempts. Null if the node is not an executor or has not reported yet.</param>
+/// <param name="ClockOffset">The node's clock minus the responding scheduler node's clock, as last measured.</param>
 public sealed record NodeView(
     string Name,
     string Address,
@@ -19,15 +19,15 @@ public sealed record NodeView(
     int? Queued,
     TimeSpan? ClockOffset)
 {
-    /// <summary>A clock that is further off than this is warned of: work starts by the node's own clock.</summary>
+    /// <summary>A larger clock offset causes a warning, because attempts start by the node's own clock.</summary>
     public static readonly TimeSpan WorstClock = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>What is wrong with the node, for people; null: nothing that is known.</summary>
+    /// <summary>A description of the node's clock or settings problems, or null if none are known.</summary>
     public string? Warning => ClockOffset is { } offset && offset.Duration() > WorstClock
         ? Disagreement is null ? ClockWarning(offset) : $"{ClockWarning(offset)}; {Disagreement}"
         : Disagreement;
 
-    /// <summary>Which of its settings are not those of other nodes, though they should be; null: none. Completes "node n1: ...".</summary>
+    /// <summary>Describes the settings that should match other nodes but do not, or null. Completes "node n1: ...".</summary>
     public string? Disagreement { get; init; }
 
     /// <summary>Completes "node n1: ...".</summary>
@@ -38,22 +38,22 @@ public sealed record NodeView(
         return $"its clock is {milliseconds} ms {where} the scheduler node's, so its jobs start {when}; synchronize both clocks with NTP";
     }
 
-    /// <summary>It admits nothing new; null: it does.</summary>
+    /// <summary>Null if the node is not drained.</summary>
     public Drain? Drain { get; init; }
 
-    /// <summary>An executor that dials in, and is no member of gossip.</summary>
+    /// <summary>Whether it is a linked executor, which connects to the scheduler nodes and does not gossip.</summary>
     public bool IsLinked { get; init; }
 
-    /// <summary>The release of its program; null: it does not tell.</summary>
+    /// <summary>The node's release, or null if it does not report one.</summary>
     public string? Version { get; init; }
 
-    /// <summary>Its slots, not counting <see cref="MaxRequests"/>; null where the node is no executor or has not reported yet.</summary>
+    /// <summary>The number of slots, excluding <see cref="MaxRequests"/>. Null if the node is not an executor or has not reported yet.</summary>
     public int? MaxRunning { get; init; }
 
-    /// <summary>Its separate slots for work that needs no process. 0: <see cref="MaxRunning"/> counts all work, as in every release before 0.3.0.</summary>
+    /// <summary>Separate slots for work that needs no process. If 0, <see cref="MaxRunning"/> covers all work, as in releases before 0.3.0.</summary>
     public int MaxRequests { get; init; }
 
-    /// <summary>The part of <see cref="Running"/> that holds one of <see cref="MaxRequests"/>.</summary>
+    /// <summary>How many of <see cref="Running"/> use a request slot.</summary>
     public int RunningRequests { get; init; }
 
     /// <summary>As in "3 of 200". Request slots are mentioned only while some are in use.</summary>
@@ -65,7 +65,7 @@ public sealed record NodeView(
             ? $"{running - requests} of {most} command slots and {requests} of {maxRequests} request slots"
         : $"{running} of {most}";
 
-    /// <summary>How full its fuller pool of slots is, from 0 to 100.</summary>
+    /// <summary>The utilization of the fuller slot pool, from 0 to 100.</summary>
     public int SlotPercent(int running)
     {
         var requests = Math.Min(running, RunningRequests);
@@ -81,6 +81,6 @@ public sealed record NodeView(
     /// <summary>How many of its running attempts would survive a restart or a handover.</summary>
     public int Adoptable { get; init; }
 
-    /// <summary>What the node reports as wrong with itself: the cause by the name of the check. See <see cref="NodeProblems"/>.</summary>
+    /// <summary>Problems that the node reports about itself, keyed by check name. See <see cref="NodeProblems"/>.</summary>
     public ImmutableSortedDictionary<string, string> Problems { get; init; } = NodeProblems.None;
 }

@@ -2,15 +2,12 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// Which executors a part of the scheduler could choose from, and when that changed: what tells afterwards which nodes were candidates. Kept
-/// once for all jobs, for who a candidate is follows from it and from the job's target; so an execution costs nothing here.
-/// </summary>
+/// <summary>The history of executor availability in one partition, used to explain later which nodes were candidates. All jobs share it: candidates are derived from it and the job's target, so nothing is stored per execution.</summary>
 /// <param name="Changes">Oldest first.</param>
-/// <param name="KnownSince">What was before this instant is not kept.</param>
+/// <param name="KnownSince">The history before this instant has been discarded.</param>
 public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset KnownSince)
 {
-    /// <summary>More changes than this are not kept: the older half is drawn together into where each node stood.</summary>
+    /// <summary>Above this many changes, the older half is compacted to each node's latest state.</summary>
     public const int MaxChanges = 1000;
 
     public static readonly Roster None = new([], DateTimeOffset.MinValue);
@@ -18,18 +15,18 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public Roster Add(IEnumerable<RosterChange> changes)
     {
         var added = Changes.AddRange(changes);
-        // Where thousands stood takes as many entries, which are not drawn together anew with each change.
+        // The compacted state of thousands of nodes exceeds the limit by itself. Avoid compacting it again on every change.
         if (added.Length <= Math.Max(MaxChanges, CountAt(KnownSince) * 3 / 2)) return this with { Changes = added };
         var kept = added.Length - MaxChanges / 2;
         var before = Standing(added.Take(kept)).Values.Where(c => c.Standing != NodeStanding.Gone).OrderBy(c => c.At).ThenBy(c => c.Node, StringComparer.Ordinal);
         return new Roster([.. before, .. added.Skip(kept)], added[kept - 1].At);
     }
 
-    /// <summary>Where each executor stood at an instant, by name; null: that is not kept.</summary>
+    /// <summary>Each executor's state at an instant, by name. Null if the history does not cover the instant.</summary>
     public IReadOnlyDictionary<string, RosterChange>? At(DateTimeOffset instant) =>
         instant < KnownSince || CountAt(instant) == 0 ? null : Standing(Changes.Take(CountAt(instant)));
 
-    /// <summary>How many changes there were by an instant: where that is the same, so is what <see cref="At"/> says.</summary>
+    /// <summary>The number of changes up to an instant. Instants with equal counts have the same result in <see cref="At"/>.</summary>
     public int CountAt(DateTimeOffset instant)
     {
         var (low, high) = (0, Changes.Length);
@@ -49,7 +46,7 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
         foreach (var change in changes)
         {
             if (change.Standing != NodeStanding.Unheard || change.Node.Length > 0) standing[change.Node] = change;
-            // A new scheduler has heard from nobody yet.
+            // After a failover, no executor has reported to the new scheduler yet.
             else foreach (var known in standing.Values.Where(c => c.Standing != NodeStanding.Gone).ToList()) standing[known.Node] = known with { At = change.At, Standing = NodeStanding.Unheard };
         }
 
@@ -57,11 +54,11 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     }
 }
 
-/// <summary>From here on an executor stands so.</summary>
-/// <param name="Node">The node's name; empty, with <see cref="NodeStanding.Unheard"/>: every node.</param>
+/// <summary>An executor's state from this time on.</summary>
+/// <param name="Node">The node's name. An empty name with <see cref="NodeStanding.Unheard"/> applies to every node.</param>
 public sealed record RosterChange(DateTimeOffset At, string Node, NodeStanding Standing, ImmutableSortedDictionary<string, string> Tags)
 {
-    /// <summary>A scheduler has taken over.</summary>
+    /// <summary>The entry that marks a scheduler failover.</summary>
     public static RosterChange TakenOver(DateTimeOffset at) => new(at, "", NodeStanding.Unheard, ImmutableSortedDictionary<string, string>.Empty);
 }
 
@@ -73,6 +70,6 @@ public enum NodeStanding
     Unreachable = 3,
     Gone = 4,
 
-    /// <summary>The scheduler of that time had not heard its ledger yet.</summary>
+    /// <summary>The active scheduler had not yet received the executor's ledger.</summary>
     Unheard = 5,
 }

@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>Chooses the nodes of an execution. Pure and without memory: the same execution and nodes give the same choice, and many executions spread evenly.</summary>
+/// <summary>Chooses the nodes of an execution. The choice is deterministic and stateless, and spreads many executions evenly.</summary>
 public static class Targeting
 {
-    /// <summary>As many eligible nodes as the target asks for, or as there are; empty when none is.</summary>
+    /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
     public static IReadOnlyList<NodeInfo> Choose(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
     {
         var eligible = Eligible(target, nodes);
@@ -23,10 +23,8 @@ public static class Targeting
         return free.Count == 0 ? null : free[(int)(HashOf(execution) % (ulong)free.Count)];
     }
 
-    /// <summary>Null: it is not among them.</summary>
     public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, string name) => IndexOf(nodes).Find(name);
 
-    /// <summary>Null: it is not among them.</summary>
     public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, Incarnation process) => IndexOf(nodes).Find(process);
 
     public static bool Matches(Target target, NodeInfo node) => Matches(target, node.Name, node.Tags);
@@ -36,16 +34,16 @@ public static class Targeting
 
     public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) => HasAll(tags, target.Tags);
 
-    /// <summary>Why nothing matched, for people: what was asked for, and which nodes come nearest.</summary>
+    /// <summary>Explains why no node matched: the requirements and the closest nodes.</summary>
     public static string WhyNone(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {Lacking(target, nodes)}";
 
-    /// <summary>The same, as what completes a sentence about the target.</summary>
+    /// <summary>The explanation of <see cref="WhyNone"/> without its prefix, to complete a sentence about the target.</summary>
     public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes) =>
         target.Among is { } holders ? $"no node with this crontab line is up ({NameList.Some(holders)})"
         : target.Tags.IsEmpty || nodes.Count == 0 ? "no executor is up"
         : $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
 
-    // Those that lack the least, unless they lack all of it: then nothing comes near.
+    // Lists the nodes that lack the fewest tags, unless they lack all of them.
     private static string Nearest(Target target, IReadOnlyList<NodeInfo> nodes)
     {
         if (target.Tags.Count == 1) return "";
@@ -75,11 +73,11 @@ public static class Targeting
     internal static IReadOnlyList<NodeInfo> Free(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
         taken.Count == 0 ? Eligible(target, nodes) : [.. Eligible(target, nodes).Where(n => !taken.Contains(n.Name))];
 
-    /// <summary>So many in a row, the first following the last.</summary>
+    /// <summary>Takes consecutive nodes, wrapping around at the end of the list.</summary>
     internal static IReadOnlyList<NodeInfo> From(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
         [.. Enumerable.Range(0, count).Select(i => nodes[(start + i) % nodes.Count])];
 
-    /// <summary>That of its text, which is not made for each fire.</summary>
+    /// <summary>The hash of the execution ID's text, computed without allocating a string for each due time.</summary>
     internal static ulong HashOf(ExecutionId execution)
     {
         Span<char> text = stackalloc char[128];

@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>A number of bytes as people write it: a whole number and one of the units <c>B KiB MiB GiB TiB</c>, as in <c>512MiB</c>.</summary>
+/// <summary>Parses and formats sizes: a whole number and one of the units <c>B KiB MiB GiB TiB</c>, as in <c>512MiB</c>.</summary>
 public static class ByteSizeText
 {
-    /// <summary>What a size looks like, for messages.</summary>
+    /// <summary>Describes the format, for error messages.</summary>
     public const string Rule = "a whole number with one of the units B, KiB, MiB, GiB, TiB";
 
     private static readonly (string Name, long Bytes)[] LargestFirst = [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("B", 1)];
@@ -25,7 +25,7 @@ public static class ByteSizeText
         return false;
     }
 
-    /// <summary>The one form, in the largest unit that needs no fraction.</summary>
+    /// <summary>The canonical form, in the largest unit that needs no fraction.</summary>
     public static string Format(long bytes)
     {
         var (name, size) = LargestFirst.First(unit => bytes % unit.Bytes == 0 && (bytes != 0 || unit.Bytes == 1));

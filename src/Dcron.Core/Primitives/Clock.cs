@@ -1,6 +1,6 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>The present as the actors use it: what is decided by it must be the same after it went through the journal, which keeps milliseconds.</summary>
+/// <summary>The current time in whole milliseconds, the journal's precision, so that decisions stay the same after a replay.</summary>
 public static class Clock
 {
     public static DateTimeOffset Now(this TimeProvider clock)
@@ -9,6 +9,6 @@ public static class Clock
         return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerMillisecond));
     }
 
-    /// <summary>Whether a wait until <paramref name="at"/> is over, which was never longer than <paramref name="longest"/>: also when the clock has been put back meanwhile.</summary>
+    /// <summary>Whether a wait until <paramref name="at"/> is over. It also ends if more than <paramref name="longest"/> remains, which means that the clock was set back.</summary>
     public static bool Reaches(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) => now >= at || at - now > longest;
 }

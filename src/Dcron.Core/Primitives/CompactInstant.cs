@@ -1,9 +1,9 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>An instant or none in 8 bytes instead of 24, for fields of what each fire makes: an executor may hold a million attempts.</summary>
+/// <summary>A nullable instant in 8 bytes instead of 24, for per-execution objects. An executor may hold a million attempts.</summary>
 internal readonly record struct CompactInstant
 {
-    // One more, so that the default is none.
+    // UTC ticks plus one, so that the default value means null.
     private readonly long ticks;
 
     public CompactInstant(DateTimeOffset? instant) => ticks = instant is { } at ? at.UtcTicks + 1 : 0;

@@ -4,13 +4,10 @@ using System.Text;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// A span of time as people write it: numbers with the units <c>w d h m s ms</c>, each at most once, the larger first, as in
-/// <c>90s</c>, <c>1h30m</c>, <c>250ms</c>.
-/// </summary>
+/// <summary>Parses and formats durations: numbers with the units <c>w d h m s ms</c>, each at most once and largest first, as in <c>90s</c>, <c>1h30m</c> or <c>250ms</c>.</summary>
 public static class DurationText
 {
-    /// <summary>What a duration looks like, for messages.</summary>
+    /// <summary>Describes the format, for error messages.</summary>
     public const string Rule = "numbers with the units w, d, h, m, s, ms, the larger first";
 
     private static readonly (string Name, long Ticks)[] Units =
@@ -23,7 +20,7 @@ public static class DurationText
         ("ms", TimeSpan.TicksPerMillisecond),
     ];
 
-    /// <summary>False for anything that is not such a text, and for a span longer than <see cref="TimeSpan.MaxValue"/>.</summary>
+    /// <summary>Returns false if the text is invalid or the duration exceeds <see cref="TimeSpan.MaxValue"/>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out TimeSpan duration)
     {
         duration = default;
@@ -43,18 +40,15 @@ public static class DurationText
         return true;
     }
 
-    /// <summary>What to ask of whoever wrote a number without its unit; null: the text is something else.</summary>
+    /// <summary>An error message for a number without a unit, or null for any other text.</summary>
     public static string? AskForUnit(string? text) =>
         uint.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var n) ? $"{n} has no unit; use {n}s, {n}m or {n}h" : null;
 
-    /// <exception cref="FormatException">The text is no duration; the message says what is.</exception>
+    /// <exception cref="FormatException">The text is not a duration.</exception>
     public static TimeSpan Parse(string text) =>
         TryParse(text, out var duration) ? duration : throw new FormatException($"'{text}' is not a duration: {Rule} (for example: 1h30m)");
 
-    /// <summary>
-    /// The one form that <see cref="Parse"/> reads back as the same span: every unit from days down that is not zero, so 90 seconds are
-    /// <c>1m30s</c>, a week is <c>7d</c>, nothing is <c>0s</c>. What is finer than a millisecond is cut off.
-    /// </summary>
+    /// <summary>The canonical form that <see cref="Parse"/> accepts, with each non-zero unit from days down. 90 seconds is <c>1m30s</c>, a week is <c>7d</c> and zero is <c>0s</c>. Fractions of a millisecond are truncated.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative.</exception>
     public static string Format(TimeSpan duration)
     {

@@ -3,7 +3,7 @@ namespace Dcron.Core.Primitives;
 /// <summary>Shortens text for messages.</summary>
 public static class Excerpt
 {
-    /// <summary>User input, short enough to quote in an error.</summary>
+    /// <summary>Shortens user input for quoting in an error message.</summary>
     public static string Of(string text) => Within(text, 80);
 
     /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>

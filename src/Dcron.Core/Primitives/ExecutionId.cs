@@ -3,15 +3,12 @@ using System.Globalization;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The identity of an execution, known before it starts: the job, the due time, and for what no schedule made a suffix that tells
-/// runs of the same second apart. Written <c>backup.20261124T070000Z</c> or <c>backup.20261124T070003Z.m4f1d09ab</c>.
-/// </summary>
+/// <summary>Identifies an execution before it starts: the job, the due time and, for unscheduled runs, a suffix that distinguishes runs in the same second. Examples: <c>backup.20261124T070000Z</c>, <c>backup.20261124T070003Z.m4f1d09ab</c>.</summary>
 public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string Suffix)
 {
     private const string DueFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    // Half the bytes, in a dozen objects of each fire.
+    // Half the size of a DateTimeOffset, which matters because a dozen objects per execution hold this ID.
     private readonly long dueTicks = Due.UtcTicks;
 
     public DateTimeOffset Due { get => new(dueTicks, TimeSpan.Zero); init => dueTicks = value.UtcTicks; }
@@ -29,7 +26,7 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
         return true;
     }
 
-    /// <exception cref="FormatException">The text is no execution id.</exception>
+    /// <exception cref="FormatException">The text is not an execution ID.</exception>
     public static ExecutionId Parse(string text) =>
         TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is not an execution id such as backup.20261124T070000Z.");
 
@@ -40,10 +37,10 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
     }
 }
 
-/// <summary>One try of an execution on one node, numbered from 1 per execution and node.</summary>
+/// <summary>Identifies one attempt of an execution on one node, numbered from 1 per execution and node.</summary>
 public readonly record struct AttemptId(ExecutionId Execution, string Node, int Number)
 {
-    /// <summary>Reads what <see cref="ToString"/> writes.</summary>
+    /// <summary>Parses the format of <see cref="ToString"/>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out AttemptId id)
     {
         id = default;

@@ -3,22 +3,19 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>Instants as people and programs write them: RFC 3339, read with any offset and written in UTC.</summary>
+/// <summary>Parses RFC 3339 timestamps with any offset, and formats them in UTC.</summary>
 public static partial class Instants
 {
     /// <summary>In whole seconds, as <c>2026-11-24T07:00:00Z</c>.</summary>
     public static string Text(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>With three digits of the second.</summary>
+    /// <summary>Formats with millisecond precision.</summary>
     public static string TextInMilliseconds(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>With what it has of a second.</summary>
+    /// <summary>Formats with full precision, omitting trailing zeros in the fraction.</summary>
     public static string ExactText(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// A blank or a small <c>t</c> may part date and time, and a second may have any number of digits, of which seven count. A text without
-    /// an offset is refused: it would mean something else on every machine.
-    /// </summary>
+    /// <summary>Also accepts a space or a lower-case <c>t</c> between date and time, and any number of fractional digits, of which seven are used. The offset is required, because the meaning would otherwise depend on the machine.</summary>
     public static bool TryParse(string? text, out DateTimeOffset at)
     {
         at = default;
@@ -30,17 +27,17 @@ public static partial class Instants
             "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out at);
     }
 
-    /// <summary>Whether the text is written like an instant, also of a day that does not exist.</summary>
+    /// <summary>Whether the text has the syntax of a timestamp, even if the date does not exist.</summary>
     public static bool HasShape(string text) => Shape().IsMatch(text);
 
-    /// <summary>As <see cref="TryParse"/>, between the years 1970 and 9000, so that it can be reckoned with from there.</summary>
+    /// <summary>Like <see cref="TryParse"/>, but only for the years 1970 to 9000, so that date arithmetic cannot overflow.</summary>
     public static bool TryParseNear(string? text, out DateTimeOffset at) => TryParse(text, out at) && at.Year is >= 1970 and <= 9000;
 
     public static DateTimeOffset Earlier(DateTimeOffset a, DateTimeOffset b) => a < b ? a : b;
 
     public static DateTimeOffset Later(DateTimeOffset a, DateTimeOffset b) => a > b ? a : b;
 
-    /// <summary>Of those that are instants; null: none is.</summary>
+    /// <summary>The earliest non-null value, or null if there is none.</summary>
     public static DateTimeOffset? Earliest(params ReadOnlySpan<DateTimeOffset?> instants)
     {
         DateTimeOffset? earliest = null;
@@ -49,7 +46,7 @@ public static partial class Instants
         return earliest;
     }
 
-    /// <summary>Of those that are instants; null: none is.</summary>
+    /// <summary>The latest non-null value, or null if there is none.</summary>
     public static DateTimeOffset? Latest(params ReadOnlySpan<DateTimeOffset?> instants)
     {
         DateTimeOffset? latest = null;

@@ -11,10 +11,10 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
 
     public OnEdit OnEdit => onEdit;
 
-    /// <summary><c>SteadyJob</c> is correct for every value. Otherwise a job takes that fast path only while the field is false, zero or empty.</summary>
+    /// <summary>Whether <c>SteadyJob</c> handles every value. If not, a job takes that fast path only while the field is false, zero or empty.</summary>
     public bool FastPath { get; init; }
 
-    /// <summary>False: it only describes the job, or decides when or where it runs. A forecast reports an edit of any other field as altered runs.</summary>
+    /// <summary>False if the field only describes the job, or decides when or where it runs. A forecast reports an edit of any other field as altered runs.</summary>
     public bool AltersRuns { get; init; } = true;
 
     /// <summary>The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads format 2.</summary>
@@ -33,14 +33,14 @@ public enum Secrecy
     /// <summary>A mask replaces the text, or each value of the map.</summary>
     Secret,
 
-    /// <summary>It depends on the value, and <c>Masking</c> has a rule for this field.</summary>
+    /// <summary>Masking depends on the value. <c>Masking</c> has a rule for this field.</summary>
     Custom,
 }
 
 /// <summary>What an edit of a field does to the attempts that are already armed.</summary>
 public enum OnEdit
 {
-    /// <summary>They launch as they are.</summary>
+    /// <summary>They launch unchanged.</summary>
     Keep,
 
     /// <summary>They are revoked and planned again, because the field decides what launches, when or where.</summary>

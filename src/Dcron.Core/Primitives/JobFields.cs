@@ -38,7 +38,7 @@ public sealed class JobFields
         return true;
     }
 
-    /// <summary>The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>; null: there is none.</summary>
+    /// <summary>The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>. Null if there is none.</summary>
     public string? FirstSet(object? part)
     {
         if (part is null) return null;
@@ -74,7 +74,7 @@ public sealed class JobFields
 
     private JobProperty[] Of(Type type) => byType.GetOrAdd(type, static (key, self) => [.. JobProperty.Of(key).Where(self.Includes)], this);
 
-    // Which fields an abstract part has depends on its kind.
+    // An abstract part is always included, because its fields depend on the concrete type.
     private bool Includes(JobProperty property) => property.PartType is { } part ? part.IsAbstract || Of(part).Length > 0 : includes(property.Traits);
 
     private bool AreAllEqual(IList parts, IList others) =>

@@ -13,7 +13,7 @@ public readonly record struct JobId : IComparable<JobId>
 
     public string Value { get; }
 
-    /// <exception cref="ArgumentException">The text is no job name; the message says what is.</exception>
+    /// <exception cref="ArgumentException">The text is not a valid job name.</exception>
     public static JobId Of(string text) =>
         TryOf(text, out var id) ? id : throw new ArgumentException($"'{text}' is not a job name: {Rule}.", nameof(text));
 
@@ -24,18 +24,18 @@ public readonly record struct JobId : IComparable<JobId>
         return valid;
     }
 
-    /// <summary>The rule, and what of it a text that is no name breaks, or a name that is near to it.</summary>
+    /// <summary>Explains an invalid name: the naming rule, plus the excess length or a similar valid name.</summary>
     public static string WhyNot(string text)
     {
         if (text.Length > MaxLength) return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this name has {text.Length} characters");
-        // A letter and its accent can be two characters that look like one, as in names of files on a Mac.
+        // A letter and its accent can be two characters that look like one, as in macOS file names.
         var letters = text.Trim().ToLowerInvariant().Where(c => !IsAccent(c));
         var near = new string([.. letters.Select(c => Allowed(c) ? c : '-')]).Trim('-');
         if (near.Length == 0 || near == text) return Rule;
         return $"{Rule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
     }
 
-    /// <summary>The partition this job belongs to, of <paramref name="partitions"/>. Never changes.</summary>
+    /// <summary>The job's partition, given the number of <paramref name="partitions"/>. The mapping must never change.</summary>
     public int PartitionOf(int partitions) => (int)(StableHash.Of(Value) % (ulong)partitions);
 
     public int CompareTo(JobId other) => string.CompareOrdinal(Value, other.Value);

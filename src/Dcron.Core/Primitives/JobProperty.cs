@@ -29,11 +29,11 @@ internal sealed class JobProperty(PropertyInfo property)
     /// <summary>Whether the values are equal by their own <c>Equals</c>, which for a collection compares references.</summary>
     public bool IsEqualIn(object one, object other) => (accessor ??= CreateAccessor()).IsEqualIn(one, other);
 
-    /// <summary>An unclassified field always counts as set: nothing says which of its values is harmless.</summary>
+    /// <summary>An unclassified field always counts as set, because it is unknown which of its values are safe.</summary>
     public bool IsSetIn(object owner) =>
         declared is null || (ValueIn(owner) is { } value and not ("" or ICollection { Count: 0 }) && !value.Equals(zero));
 
-    /// <summary>A copy of the record with this value, as <c>with</c> makes it.</summary>
+    /// <summary>Copies the record with a new value, like a <c>with</c> expression.</summary>
     public object With(object owner, object? value)
     {
         var copy = owner.GetType().GetMethod("<Clone>$")!.Invoke(owner, null)!;
@@ -47,7 +47,7 @@ internal sealed class JobProperty(PropertyInfo property)
         return type.IsDefined(typeof(JobPartAttribute)) ? type : null;
     }
 
-    // Planning reads fields for each fire, so reflection only creates the accessor.
+    // Planning reads fields for every due time, so reflection is used only once, to create the accessor.
     private Accessor CreateAccessor() =>
         (Accessor)Activator.CreateInstance(typeof(Accessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType), property.GetMethod)!;
 

@@ -12,7 +12,7 @@ public enum MissReason
     Drained,
     Cooldown,
 
-    /// <summary>A single overlap. A run that holds back several due times is <see cref="Hung"/>.</summary>
+    /// <summary>A single overlap. A run that blocks several due times is <see cref="Hung"/>.</summary>
     Overlap,
 
     /// <summary>An upstream job ran, but this job is not part of that run, or is outside its active period.</summary>
@@ -23,7 +23,7 @@ public enum MissReason
     NoNode,
     Misfire,
 
-    /// <summary>As many executions of the job wait as may.</summary>
+    /// <summary>The job has reached its limit of waiting executions.</summary>
     QueueFull,
 
     /// <summary>An upstream job did not meet the dependency condition.</summary>
@@ -34,7 +34,7 @@ public enum MissReason
     /// <summary>The crontab line has an error, or its file is refused or unreadable.</summary>
     LineInactive,
 
-    /// <summary>The node of a plain crontab line does not report it.</summary>
+    /// <summary>The node of a per-node crontab line does not report it.</summary>
     Unreported,
 
     /// <summary>A due time has neither an execution nor a skip.</summary>
@@ -43,11 +43,11 @@ public enum MissReason
     /// <summary>An execution exists, but nothing reported its start.</summary>
     NotStarted,
 
-    /// <summary>An execution has waited for a concurrency limit while further due times came.</summary>
+    /// <summary>An execution has waited for a concurrency limit while later due times passed.</summary>
     LimitFull,
     Hung,
 
-    /// <summary>The job was scheduled far beyond the present time, which a due time must not repeat.</summary>
+    /// <summary>The job's cursor is far ahead of the clock, and due times before the cursor must not run again.</summary>
     ClockSetBack,
 }
 
@@ -58,7 +58,7 @@ public static class MissReasons
     public static bool IsIntended(this MissReason reason) => reason is MissReason.Paused or MissReason.Calendar or MissReason.Drained
         or MissReason.Cooldown or MissReason.Overlap or MissReason.NotRequired or MissReason.Duplicate;
 
-    /// <summary>Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones stay.</summary>
+    /// <summary>Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not change.</summary>
     public static string Code(this MissReason reason) => JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
 
     public static MissReason FromCode(string code) => ByCode.GetValueOrDefault(code);

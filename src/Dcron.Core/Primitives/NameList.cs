@@ -1,11 +1,11 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Names in a sentence, of which there may be very many.</summary>
+/// <summary>Formats a possibly long list of names for a sentence.</summary>
 public static class NameList
 {
     private const int Max = 5;
 
-    /// <summary>The first few, and how many more there are.</summary>
+    /// <summary>The first few names, and the number of remaining ones.</summary>
     public static string Some(IReadOnlyList<string> names) => Some(names, Max);
 
     public static string Some(IReadOnlyList<string> names, int max) =>

@@ -1,9 +1,9 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Finds what somebody probably meant to write.</summary>
+/// <summary>Suggests corrections for misspelled words.</summary>
 public static class NearestWord
 {
-    /// <summary>The candidate with the fewest edits, or null when none is near: more than a third of the word would have to change.</summary>
+    /// <summary>The candidate with the smallest edit distance, or null if more than a third of the word would have to change.</summary>
     public static string? Of(string word, IEnumerable<string> candidates)
     {
         string? nearest = null;
@@ -18,7 +18,7 @@ public static class NearestWord
         return nearest;
     }
 
-    // Levenshtein's distance, ignoring case.
+    // Case-insensitive Levenshtein distance.
     private static int Edits(string a, string b)
     {
         var row = new int[b.Length + 1];

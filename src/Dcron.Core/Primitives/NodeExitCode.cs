@@ -1,35 +1,35 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>How the process ends. Scripts and service managers rest on the numbers (those of sysexits.h where one fits): they never change.</summary>
+/// <summary>Process exit codes, from sysexits.h where one fits. Scripts and service managers depend on the numbers, so they must not change.</summary>
 public enum NodeExitCode
 {
-    /// <summary>Told to stop, and stopped in order.</summary>
+    /// <summary>Graceful shutdown on request.</summary>
     Ok = 0,
 
-    /// <summary>The command line is wrong. Starting again does not help.</summary>
+    /// <summary>The command line is invalid. Restarting does not help.</summary>
     Usage = 64,
 
-    /// <summary>Of <c>join</c>: the cluster does not answer. The same command may help later. Of <c>service</c>: it does not run.</summary>
+    /// <summary>For <c>join</c>, the cluster does not respond, and a later retry may succeed. For <c>service</c>, the service is not running.</summary>
     Unreachable = 69,
 
-    /// <summary>A fault of the program, or one that it does not know.</summary>
+    /// <summary>An internal or unrecognized error.</summary>
     Internal = 70,
 
-    /// <summary>The data folder or a database cannot be opened.</summary>
+    /// <summary>The data directory or a database cannot be opened.</summary>
     Store = 73,
 
-    /// <summary>Another process holds a port, or an address is not this machine's.</summary>
+    /// <summary>A port is in use, or an address does not belong to this machine.</summary>
     Port = 75,
 
-    /// <summary>The cluster took this node for dead, or it found itself in the smaller part. Start it again.</summary>
+    /// <summary>The node was downed, or was on the minority side of a split. Restart it.</summary>
     Downed = 76,
 
-    /// <summary>Of <c>join</c>: the cluster refuses this machine, or is not the one of the token. Of <c>service</c>: access is denied.</summary>
+    /// <summary>For <c>join</c>, the cluster rejects this machine or does not match the token. For <c>service</c>, access is denied.</summary>
     Refused = 77,
 
-    /// <summary>The configuration is wrong. Starting again does not help.</summary>
+    /// <summary>The configuration is invalid. Restarting does not help.</summary>
     Configuration = 78,
 
-    /// <summary>Interrupted a second time: ended at once, without handing over.</summary>
+    /// <summary>A second interrupt ended the process immediately, without a handover.</summary>
     Interrupted = 130,
 }

@@ -7,7 +7,7 @@ public enum Outcome
     Failed = 2,
     TimedOut = 3,
 
-    /// <summary>Stopped, or never started, because a person or an edit said so.</summary>
+    /// <summary>Stopped or never started because of a user's action or an edit.</summary>
     Cancelled = 4,
 
     /// <summary>Its node left before a result was acknowledged: it may or may not have run.</summary>
@@ -22,15 +22,15 @@ public enum Trigger
 {
     Schedule = 1,
 
-    /// <summary>The schedule, but later than the misfire threshold, as the job's policy allows.</summary>
+    /// <summary>Scheduled, but started after the misfire threshold, as the job's misfire policy allows.</summary>
     CatchUp = 2,
 
-    /// <summary>A person or a program asked for it now.</summary>
+    /// <summary>An immediate run requested by a user or a program.</summary>
     Manual = 3,
 
-    /// <summary>Another job, which this one runs after, has ended.</summary>
+    /// <summary>An upstream job has ended.</summary>
     After = 4,
 
-    /// <summary>A person or a program asked for a due time of the past.</summary>
+    /// <summary>A run of a past due time, requested by a user or a program.</summary>
     Backfill = 5,
 }

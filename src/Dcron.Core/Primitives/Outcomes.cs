@@ -1,23 +1,17 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The outcome of an execution as its attempts make it: Succeeded when the last attempt of every place succeeded, else the worst of
-/// those last attempts. Skipped attempts (their node left before the due time) do not count where any other exists.
-/// </summary>
-/// <remarks>
-/// A place is one of the nodes the execution was planned for. Attempt n replaces attempt n-1 of the same node; where its node has no
-/// attempt n-1 it replaces that of a node which has no attempt n, a lost one first: so a rerun elsewhere settles what was lost.
-/// </remarks>
+/// <summary>Derives an execution's outcome from its attempts: the worst of the last attempts of all placements. Skipped attempts, whose node left before the due time, count only if there are no others.</summary>
+/// <remarks>A placement is one of the nodes that the execution was planned for. Attempt n replaces attempt n-1 of the same node. If that node has none, it replaces attempt n-1 of a node without an attempt n, preferring a lost one. A retry on another node thus supersedes a lost attempt.</remarks>
 public static class Outcomes
 {
     private static readonly Outcome[] WorstFirst =
         [Outcome.Failed, Outcome.TimedOut, Outcome.Lost, Outcome.Cancelled, Outcome.Skipped, Outcome.Succeeded];
 
-    /// <exception cref="ArgumentException">There is no attempt, or an outcome has no place in the order.</exception>
+    /// <exception cref="ArgumentException">There is no attempt, or an outcome is unknown.</exception>
     public static Outcome Of(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) => Decisive(attempts).Outcome;
 
-    /// <summary>The attempt whose outcome is the execution's: the worst of the last ones, by node where several are as bad.</summary>
-    /// <exception cref="ArgumentException">There is no attempt, or an outcome has no place in the order.</exception>
+    /// <summary>The attempt that determines the execution's outcome: the worst of the last attempts, with ties broken by node name.</summary>
+    /// <exception cref="ArgumentException">There is no attempt, or an outcome is unknown.</exception>
     public static (string Node, int Number, Outcome Outcome) Decisive(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts)
     {
         var all = attempts.ToList();

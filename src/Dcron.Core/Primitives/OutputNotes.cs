@@ -1,6 +1,6 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Lines that Dcron adds to a run's output. They are not the command's, and so never the cause of its failure.</summary>
+/// <summary>Lines that Dcron adds to a run's output. The command did not write them, so they are never the cause of its failure.</summary>
 public static class OutputNotes
 {
     public const string NotMailed = "[the output was not mailed: ";

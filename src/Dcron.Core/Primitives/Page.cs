@@ -2,6 +2,6 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>A part of a list, and how to ask for the rest.</summary>
-/// <param name="Next">Opaque; null: there is no more.</param>
+/// <summary>One page of a list.</summary>
+/// <param name="Next">An opaque continuation token, or null on the last page.</param>
 public sealed record Page<T>(ImmutableArray<T> Items, string? Next);

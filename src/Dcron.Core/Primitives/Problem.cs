@@ -1,9 +1,9 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>One thing wrong with what a user wrote: where, what, and what right would look like.</summary>
+/// <summary>A validation error in user input.</summary>
 /// <param name="Field">Path of the field as the user wrote it, such as <c>retry.attempts</c>; empty for the document as a whole.</param>
 /// <param name="Message">What is wrong, as a sentence without a full stop.</param>
-/// <param name="Example">A value that would be accepted, or null where no example helps.</param>
+/// <param name="Example">A valid example value, or null if an example would not help.</param>
 public sealed record Problem(string Field, string Message, string? Example = null)
 {
     public override string ToString() =>

@@ -17,7 +17,7 @@ internal sealed class ReasonTemplate(string stored, string display)
 
     public string Display => display;
 
-    /// <summary>Null: the reason does not have this form.</summary>
+    /// <summary>Returns null if the reason does not match this template.</summary>
     public string? Reword(string reason, Func<string, string> nested)
     {
         if (Match(reason) is not { } values) return null;
