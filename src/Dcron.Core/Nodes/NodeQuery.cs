@@ -18,8 +18,13 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
     }
 
     /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>
-    public static IEnumerable<NodeView> NotableFirst(IEnumerable<NodeView> nodes) =>
-        nodes.OrderBy(n => n.Status != "up" ? 0 : n.Warning is not null ? 1 : !n.IsLinked ? 2 : 3);
+    public static IEnumerable<NodeView> NotableFirst(IEnumerable<NodeView> nodes) => nodes.OrderBy(node => node switch
+    {
+        { Status: not "up" } => 0,
+        { Warning: not null } => 1,
+        { IsLinked: false } => 2,
+        _ => 3,
+    });
 
     private bool HasStatus(NodeView node) => Status switch
     {

@@ -23,9 +23,14 @@ public sealed record NodeView(
     public static readonly TimeSpan WorstClock = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A description of the node's clock or settings problems, or null if none are known.</summary>
-    public string? Warning => ClockOffset is { } offset && offset.Duration() > WorstClock
-        ? Disagreement is null ? ClockWarning(offset) : $"{ClockWarning(offset)}; {Disagreement}"
-        : Disagreement;
+    public string? Warning
+    {
+        get
+        {
+            if (ClockOffset is not { } offset || offset.Duration() <= WorstClock) return Disagreement;
+            return Disagreement is null ? ClockWarning(offset) : $"{ClockWarning(offset)}; {Disagreement}";
+        }
+    }
 
     /// <summary>Describes the settings that should match other nodes but do not, or null. Completes "node n1: ...".</summary>
     public string? Disagreement { get; init; }
@@ -60,10 +65,13 @@ public sealed record NodeView(
     public string SlotUsage(int running) => SlotUsage(running, MaxRunning, RunningRequests, MaxRequests);
 
     /// <summary>The count of requests may be a second older than the total, so it is capped at the total.</summary>
-    public static string SlotUsage(int running, int? maxRunning, int runningRequests, int maxRequests) => maxRunning is not { } most ? $"{running}"
-        : Math.Min(running, runningRequests) is > 0 and var requests
-            ? $"{running - requests} of {most} command slots and {requests} of {maxRequests} request slots"
-        : $"{running} of {most}";
+    public static string SlotUsage(int running, int? maxRunning, int runningRequests, int maxRequests)
+    {
+        if (maxRunning is not { } maxCommands) return $"{running}";
+        var requests = Math.Min(running, runningRequests);
+        if (requests <= 0) return $"{running} of {maxCommands}";
+        return $"{running - requests} of {maxCommands} command slots and {requests} of {maxRequests} request slots";
+    }
 
     /// <summary>The utilization of the fuller slot pool, from 0 to 100.</summary>
     public int SlotPercent(int running)

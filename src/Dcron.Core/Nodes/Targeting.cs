@@ -38,10 +38,12 @@ public static class Targeting
     public static string WhyNone(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {Lacking(target, nodes)}";
 
     /// <summary>The explanation of <see cref="WhyNone"/> without its prefix, to complete a sentence about the target.</summary>
-    public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes) =>
-        target.Among is { } holders ? $"no node with this crontab line is up ({NameList.Some(holders)})"
-        : target.Tags.IsEmpty || nodes.Count == 0 ? "no executor is up"
-        : $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
+    public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes)
+    {
+        if (target.Among is { } holders) return $"no node with this crontab line is up ({NameList.Some(holders)})";
+        if (target.Tags.IsEmpty || nodes.Count == 0) return "no executor is up";
+        return $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
+    }
 
     // Lists the nodes that lack the fewest tags, unless they lack all of them.
     private static string Nearest(Target target, IReadOnlyList<NodeInfo> nodes)
@@ -66,9 +68,11 @@ public static class Targeting
         return true;
     }
 
-    internal static IReadOnlyList<NodeInfo> Eligible(Target target, IReadOnlyList<NodeInfo> nodes) =>
-        target.Among is { } holders ? [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()]
-        : nodes is NodeList indexed ? indexed.With(target.Tags) : Sift(target, nodes);
+    internal static IReadOnlyList<NodeInfo> Eligible(Target target, IReadOnlyList<NodeInfo> nodes)
+    {
+        if (target.Among is { } holders) return [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()];
+        return nodes is NodeList indexed ? indexed.With(target.Tags) : Sift(target, nodes);
+    }
 
     internal static IReadOnlyList<NodeInfo> Free(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
         taken.Count == 0 ? Eligible(target, nodes) : [.. Eligible(target, nodes).Where(n => !taken.Contains(n.Name))];

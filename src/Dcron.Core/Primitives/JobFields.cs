@@ -80,8 +80,12 @@ public sealed class JobFields
     private bool AreAllEqual(IList parts, IList others) =>
         parts.Count == others.Count && (parts.Count == 0 || Items(parts).Zip(Items(others), AreEqual).All(equal => equal));
 
-    private static bool HaveEqualContent(object? a, object? b) =>
-        a is ICollection some && b is ICollection others && some.Count == others.Count && (some.Count == 0 || Items(some).SequenceEqual(Items(others)));
+    private static bool HaveEqualContent(object? a, object? b)
+    {
+        if (a is not ICollection left || b is not ICollection right) return false;
+        if (left.Count != right.Count) return false;
+        return left.Count == 0 || Items(left).SequenceEqual(Items(right));
+    }
 
     private static IEnumerable<object?> Items(IEnumerable collection) => collection.Cast<object?>();
 }

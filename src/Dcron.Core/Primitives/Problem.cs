@@ -6,8 +6,12 @@ namespace Dcron.Core.Primitives;
 /// <param name="Example">A valid example value, or null if an example would not help.</param>
 public sealed record Problem(string Field, string Message, string? Example = null)
 {
-    public override string ToString() =>
-        (Field.Length > 0 ? Field + ": " : "") + Message + (Example is null ? "" : $" (for example: {Example})");
+    public override string ToString()
+    {
+        var prefix = Field.Length > 0 ? Field + ": " : "";
+        var suffix = Example is null ? "" : $" (for example: {Example})";
+        return prefix + Message + suffix;
+    }
 
     public static string Summary(IReadOnlyList<Problem> fields) =>
         fields.Count == 1 ? $"{fields[0]}." : $"{fields[0]}; and {fields.Count - 1} more, all listed in 'errors'.";
