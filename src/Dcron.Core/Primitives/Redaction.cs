@@ -8,7 +8,7 @@ public static partial class Redaction
 {
     private const string Mask = SecretNames.Mask;
 
-    /// <summary>A connection string with its password masked; all of it masked where it cannot be read.</summary>
+    /// <summary>Masks the password in a connection string, or the whole string if it cannot be parsed.</summary>
     public static string HideInConnectionString(string text)
     {
         if (text.Length == 0) return text;
@@ -24,14 +24,14 @@ public static partial class Redaction
         }
     }
 
-    /// <summary>A line for people, with the passwords of addresses and connection strings in it masked.</summary>
+    /// <summary>Masks the passwords of URLs and connection strings in a line of text.</summary>
     public static string HideInText(string text) => NamedValue().Replace(HideInAddress(text), "${name}" + Mask);
 
-    // Every start comes by here, and few need the pattern, which is dear to make.
+    // This runs at every startup. The regex is expensive to create and rarely needed, so check cheaply first.
     public static string HideInAddress(string text) =>
         text.LastIndexOf('@') is > 0 and var at && text.AsSpan(0, at).Count(':') > 1 ? UserInfo().Replace(text, "${user}" + Mask + "@") : text;
 
-    // As SecretNames has them.
+    // Keep these words in sync with SecretNames.
     [GeneratedRegex(
         @"(?<name>\b[\w-]*(password|passwd|passphrase|secret|token|pwd|(api|access|private)[_-]?key)[\w-]*""?\s*[=:]\s*""?)[^\s;,""]+",
         RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]

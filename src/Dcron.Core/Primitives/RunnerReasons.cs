@@ -12,7 +12,7 @@ internal static class RunnerReasons
         new("not confirmed for {target*}: no stream listens on this subject; create one, or check that it is available",
             "not confirmed for {target}: no stream is bound to this subject; create one, or check that it is available"),
 
-        // How a process ended.
+        // Process exits.
         new("exit code {code}: it needed more than the {size} of dcron.executor.limits.memory",
             "exit code {code}: exceeded the memory limit of {size} (dcron.executor.limits.memory)"),
         new("exit code {code}: it wanted more than the {count} of dcron.executor.limits.processes",
@@ -22,7 +22,7 @@ internal static class RunnerReasons
         new("ended, but its exit code was lost: something else on the node collected it",
             "exited with an unknown exit code: the process was reaped by something else on the node"),
 
-        // Why a process did not start.
+        // Process start failures.
         new("the node can neither write nor remove its file of starts; its log says why",
             "the node cannot write or remove the file in which it records started attempts; see the node's log"),
         new("the node could not make a pipe: {error*}", "the node could not create a pipe: {error}"),

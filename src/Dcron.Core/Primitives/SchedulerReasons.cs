@@ -28,7 +28,7 @@ internal static class SchedulerReasons
         new("killed by {signal}: it used up the {seconds} s of dcron.executor.limits.cpu-time",
             "killed by {signal}: exceeded the CPU time limit of {seconds} s (dcron.executor.limits.cpu-time)"),
 
-        // The rest of these is an operator's note. They are listed so that no later template matches inside it.
+        // These end with an operator's note. They are listed so that no later template matches inside the note.
         new("killed{note*}", "killed{note}"),
         new("paused by runaway guard: {reason!}", "paused by the runaway guard: {reason}"),
         new("paused{note*}", "paused{note}"),
@@ -108,7 +108,7 @@ internal static class SchedulerReasons
             "{count} executions in the minute starting at {time} exceed the limit of {limit} set by its schedule and "
                 + "dcron.scheduler.runaway; find the cause, then resume the job"),
 
-        // Refusals. They are not stored, but the Dkron API returns them, and its error texts do not change either.
+        // Rejections. They are not stored, but the Dkron API returns them, so their texts must not change either.
         new("the runaway guard has paused it: {reason!}", "the runaway guard has paused the job: {reason}"),
         new("the runaway guard stops it: {reason!}", "the runaway guard blocked this run: {reason}"),
         new("a change of the job is still being made known to its nodes; try again in a moment",

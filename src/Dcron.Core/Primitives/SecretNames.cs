@@ -1,9 +1,9 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Tells by its name that a value is likely a secret, which is not to be shown, logged or kept for reading.</summary>
+/// <summary>Recognizes names whose values are probably secrets, which must not be shown, logged or stored readably.</summary>
 public static class SecretNames
 {
-    /// <summary>Shown in place of such a value.</summary>
+    /// <summary>Shown in place of a secret value.</summary>
     public const string Mask = "***";
 
     private static readonly string[] Words = ["password", "passwd", "passphrase", "secret", "token"];
@@ -17,6 +17,6 @@ public static class SecretNames
     public static bool Includes(string name) =>
         Words.Concat(Keys).Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase)) || name.Equals("pwd", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Whether the name says where something is, as <c>TOKEN_FILE</c> does. Such a value stays legible in output.</summary>
+    /// <summary>Whether the name refers to a location, as <c>TOKEN_FILE</c> does. Such a value is not masked in output.</summary>
     public static bool IsLocation(string name) => Locations.Any(end => name.EndsWith(end, StringComparison.OrdinalIgnoreCase));
 }

@@ -2,10 +2,7 @@ using System.Text;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// A 64-bit hash that is the same in every process, on every node and in every release (FNV-1a over UTF-8, then a
-/// finalizer that spreads the low bits). Partitions, load spreading and placement rest on it: its values must never change.
-/// </summary>
+/// <summary>A 64-bit hash that is identical across processes, nodes and releases: FNV-1a over UTF-8, then a finalizer that mixes the low bits. Partitioning, load spreading and placement depend on it, so its values must never change.</summary>
 public static class StableHash
 {
     public static ulong Of(string text) => Of(text.AsSpan());
@@ -27,7 +24,7 @@ public static class StableHash
         return Spread(hash);
     }
 
-    // FNV leaves neighbours ("job-1", "job-2") close together; this finalizer (from MurmurHash3) parts them.
+    // FNV gives similar hashes to similar keys ("job-1", "job-2"). This MurmurHash3 finalizer separates them.
     private static ulong Spread(ulong hash)
     {
         hash ^= hash >> 33;

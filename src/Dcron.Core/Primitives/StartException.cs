@@ -1,6 +1,6 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>The node cannot start, for a reason outside the program; the message is for the person who starts it.</summary>
+/// <summary>The node cannot start because of its environment or configuration. The message is for the operator.</summary>
 public sealed class StartException(NodeExitCode code, string message, Exception? inner = null) : Exception(message, inner)
 {
     public NodeExitCode Code { get; } = code;

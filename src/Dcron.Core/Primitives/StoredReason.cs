@@ -2,10 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The only place that interprets the text of a reason. History keeps nothing else about why something was skipped or failed, and nodes of
-/// earlier releases still report these texts. So they never change: <see cref="Display"/> rewords them for people.
-/// </summary>
+/// <summary>The only place that interprets reason texts. The history stores nothing else about why a run was skipped or failed, and older releases still report these texts, so they must not change. <see cref="Display"/> rewords them for users.</summary>
 public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
@@ -34,7 +31,7 @@ public static class StoredReason
     /// <summary>In order of precedence.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
 
-    /// <summary>A reason as it is shown to people; not for JSON fields or piped output. Unknown text is returned unchanged.</summary>
+    /// <summary>Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned unchanged.</summary>
     [return: NotNullIfNotNull(nameof(reason))]
     public static string? Display(string? reason) => string.IsNullOrEmpty(reason) || Starts(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
 
@@ -59,17 +56,17 @@ public static class StoredReason
 
     public static string Inactive(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
 
-    /// <summary>For a once line, which another node may still run.</summary>
+    /// <summary>For a <c>once</c> crontab line, which another node may still run.</summary>
     public static string DeclinedAsInactive(string node, string cause) => DeclinedPrefix + Inactive(node, cause);
 
     public static string Overlap(ExecutionId open) => $"overlap: {open} was still open";
 
     public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
 
-    /// <param name="by">Empty: not known.</param>
+    /// <param name="by">Empty if unknown.</param>
     public static string Mark(string by, string why) => $"{MarkPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
 
-    /// <summary>Somebody marked the due time as succeeded. The history records that as skipped, and the job's last outcomes as succeeded.</summary>
+    /// <summary>Whether the due time was marked as succeeded. The history records that as skipped, and the job's last outcomes as succeeded.</summary>
     public static bool IsMark(Outcome? outcome, string? reason) => outcome is Outcome.Skipped or Outcome.Succeeded && Starts(reason ?? "", MarkPrefix);
 
     /// <summary>Why and by whom a due time was marked, such as <c>loaded manually (by ada)</c>.</summary>
@@ -94,7 +91,7 @@ public static class StoredReason
     /// <inheritdoc cref="UpstreamJobOfCause"/>
     internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
 
-    /// <summary>Somebody ran one branch of a workflow, so a job that joins several branches had nothing to wait for.</summary>
+    /// <summary>Only one branch of a workflow was run, so a job that joins several branches was not part of the run.</summary>
     private static bool IsOutsideRun(string reason) => IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
 
     internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
@@ -103,7 +100,7 @@ public static class StoredReason
 
     internal static bool IsCooldown(string reason) => Starts(reason, CooldownPrefix);
 
-    /// <summary>Whether a skip that has no execution needs no mention in a report, which also lists single overlaps.</summary>
+    /// <summary>Whether a skip without an execution can be omitted from a report. Single overlaps are intended, but still reported.</summary>
     internal static bool IsIntendedSkip(string reason) =>
         (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended()) || Starts(reason, DependencyPrefix + "'");
 
@@ -121,7 +118,7 @@ public static class StoredReason
 
     private static bool Starts(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
 
-    // The cause of an alert is a dependency reason without its prefix, so the templates leave that out.
+    // An alert's cause is a dependency reason without its prefix, so the templates omit the prefix.
     private static string Reword(string reason, int depth) =>
         depth == 0 ? reason : (IsDependency(reason) ? ByTemplate(WithoutDependencyPrefix(reason), depth) : null) ?? ByTemplate(reason, depth) ?? reason;
 

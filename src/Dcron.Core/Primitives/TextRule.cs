@@ -2,14 +2,14 @@ using System.Text;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>What a text in a document may look like.</summary>
+/// <summary>Validation rules for a text field of a document.</summary>
 /// <param name="MaxBytes">In UTF-8.</param>
-/// <param name="Example">A text that would be accepted.</param>
+/// <param name="Example">A valid example value.</param>
 /// <param name="Lines">Whether line breaks are allowed.</param>
 /// <param name="Empty">Whether the empty text is allowed.</param>
 internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines = false, bool Empty = false)
 {
-    /// <summary>What is wrong with the text, or null.</summary>
+    /// <summary>Returns the validation error, or null if the text is valid.</summary>
     public string? Wrong(string text)
     {
         if (text.Length == 0) return Empty ? null : "must not be empty; leave the field out instead";
@@ -20,7 +20,7 @@ internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines
         return null;
     }
 
-    /// <summary>The text, short and printable, for a message or a path.</summary>
+    /// <summary>Shortens the text and replaces control characters, for use in a message or a field path.</summary>
     public static string Shown(string text)
     {
         var cut = text.Length > 60 ? text[..57] + "..." : text;

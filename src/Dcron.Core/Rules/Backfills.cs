@@ -4,7 +4,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules of a backfill: which due times it takes, and when each of them runs.</summary>
+/// <summary>The backfill rules: which due times a backfill includes, and when each of them runs.</summary>
 public static class Backfills
 {
     internal static bool IsUnderWay(JobState job) => job.Backfill is { EndedAt: null };
@@ -27,7 +27,7 @@ public static class Backfills
             return decision.Answer(new JobReply.Refused(reason));
         }
 
-        // A due time after the cursor is the schedule's, not yet missing.
+        // A due time after the cursor is not missing, because regular scheduling will still plan it.
         bool IsMissing(DateTimeOffset due) => due <= job.Cursor && job.Open.All(o => o.Due != due || o.Trigger == Trigger.Manual);
         var due = command.Due.Where(IsMissing).Distinct().Order().ToImmutableArray();
         if (due.IsEmpty) return decision.Answer(new JobReply.Refused("there are no missed runs in that time range"));
@@ -47,7 +47,7 @@ public static class Backfills
         return decision.Answer(new JobReply.Accepted(change, job.Revision, []));
     }
 
-    /// <summary>Begins as many as may run beside those that are open. Where the job forbids overlap, a due time waits for its turn.</summary>
+    /// <summary>Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a time.</summary>
     internal static void Plan(Decision decision)
     {
         while (decision.Job is var job && MayBegin(job, decision.Context))
@@ -59,13 +59,13 @@ public static class Backfills
         }
     }
 
-    /// <summary>Whether the next one only waits for a node.</summary>
+    /// <summary>Whether the next backfill execution is waiting only for a node.</summary>
     internal static bool Waits(JobState job, PlanningContext context) => MayBegin(job, context);
 
     private static bool MayBegin(JobState job, PlanningContext context) =>
         job.Backfill is { Left.IsEmpty: false } backfill && job.Pause is null && backfill.Running < backfill.MaxParallel && IsItsTurn(job, context);
 
-    // What is armed for later does not keep it waiting: where executors decide, it goes in line with that.
+    // Executions armed for later do not block a backfill if the executor enforces overlap, because it queues them together.
     private static bool IsItsTurn(JobState job, PlanningContext context)
     {
         if (job.Definition.Overlap == OverlapPolicy.Allow) return FailureGuard.Awaited(job, waiting: null) is null;

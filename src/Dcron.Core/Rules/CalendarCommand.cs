@@ -4,24 +4,24 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>What a client asks of one calendar. Answered by a <see cref="CalendarReply"/> once every partition has recorded it and what it stops is stopped.</summary>
+/// <summary>A client's command for one calendar. The <see cref="CalendarReply"/> follows once every partition has recorded the change and revoked the attempts that it excludes.</summary>
 public abstract record CalendarCommand(CalendarId Calendar)
 {
     /// <summary>Create or replace. An identical definition changes nothing.</summary>
     public sealed record Put(CalendarDefinition Definition) : CalendarCommand(Definition.Name);
 
-    /// <summary>Replace the dates of one year each by these, and leave the rest as it is; creates the calendar where there is none.</summary>
+    /// <summary>Replaces the calendar's non-recurring dates and keeps the rest. Creates the calendar if it does not exist.</summary>
     public sealed record Import(CalendarId Calendar, ImmutableSortedSet<DateOnly> Dates) : CalendarCommand(Calendar);
 
-    /// <summary>Refused while a job names it.</summary>
+    /// <summary>Refused while a job uses the calendar.</summary>
     public sealed record Delete(CalendarId Calendar) : CalendarCommand(Calendar);
 }
 
 /// <summary>The answer to a <see cref="CalendarCommand"/>.</summary>
 public abstract record CalendarReply
 {
-    /// <summary>Done, durable, and known to every partition.</summary>
-    /// <param name="Unreached">Nodes that did not confirm within the deadline that they will not start what is excluded by now; they may still do so until they answer or leave.</param>
+    /// <summary>The change is durable and known to every partition.</summary>
+    /// <param name="Unreached">Nodes that did not confirm the revocation in time. They may still start newly excluded runs until they respond or leave.</param>
     public sealed record Accepted(JobChange Change, ImmutableArray<string> Unreached) : CalendarReply;
 
     public sealed record NotFound(CalendarId Calendar) : CalendarReply;
@@ -30,8 +30,8 @@ public abstract record CalendarReply
 }
 
 /// <summary>A calendar in a list.</summary>
-/// <param name="Dates">How many of one year each.</param>
-/// <param name="Yearly">How many of every year.</param>
+/// <param name="Dates">The number of non-recurring dates.</param>
+/// <param name="Yearly">The number of yearly dates.</param>
 public sealed record CalendarSummary(
     CalendarId Name, string Description, string? TimeZone, int Dates, int Yearly, ImmutableSortedSet<DayOfWeek> Weekly, int Windows, bool Blackout)
 {

@@ -4,13 +4,13 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for what clients ask of a calendar. Pure.</summary>
+/// <summary>Decides the result of calendar commands, without side effects.</summary>
 public static class CalendarRules
 {
     private const int FewJobs = 5;
 
-    /// <param name="Reply">Not null: nothing is to be done but to answer.</param>
-    /// <param name="Put">The calendar as it is to be; null: it goes, or stays as it is.</param>
+    /// <param name="Reply">If not null, send this reply and change nothing.</param>
+    /// <param name="Put">The calendar to save. Null if it is deleted or unchanged.</param>
     public readonly record struct Decision(CalendarReply? Reply, JobChange Change, CalendarDefinition? Put);
 
     public static Decision Decide(CalendarCatalogue known, CalendarCommand command)
@@ -25,9 +25,9 @@ public static class CalendarRules
         };
     }
 
-    /// <summary>Null: no job names the calendar.</summary>
-    /// <param name="users">How many jobs name it.</param>
-    /// <param name="names">At least the first few of them.</param>
+    /// <summary>Why the calendar cannot be deleted, or null if no job uses it.</summary>
+    /// <param name="users">The number of jobs that use it.</param>
+    /// <param name="names">The names of at least the first few of those jobs.</param>
     public static string? WhyNotDelete(CalendarId calendar, int users, IEnumerable<JobId> names)
     {
         if (users == 0) return null;

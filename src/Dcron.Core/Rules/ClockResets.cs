@@ -2,13 +2,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// A job's cursor never goes back, so after a clock that was far ahead the job waits until real time catches up. A reset ends that wait.
-/// Only an operator may order it, because the due times that ran under the wrong clock will run again.
-/// </summary>
+/// <summary>A job's cursor never moves back, so after the clock was far ahead, the job waits until real time catches up. A reset ends that wait. Only an operator may request it, because the due times that ran under the wrong clock will run again.</summary>
 public static class ClockResets
 {
-    /// <summary>A smaller lead passes sooner than anybody could act on it.</summary>
+    /// <summary>A smaller lead disappears before an operator could react to it.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
     public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > Tolerance;
@@ -22,7 +19,7 @@ public static class ClockResets
         return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>It stores the whole state as a restore does, so that no new storage format is needed.</summary>
+    /// <summary>Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new storage format.</summary>
     public static void Rewind(Decision decision, DateTimeOffset now)
     {
         if (decision.State is not { Deleted: false } job) return;

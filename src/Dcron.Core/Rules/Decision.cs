@@ -5,8 +5,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>What the rules decided for one job: the events to persist, the state after them, and the answer to whoever asked.</summary>
-/// <param name="context">What the rules know of the world. It stays the same until the decision is made.</param>
+/// <summary>The result of applying the rules to one job: the events to persist, the resulting state, and the reply to the client.</summary>
+/// <param name="context">The cluster state that the rules use. It does not change during the decision.</param>
 public sealed class Decision(JobState? state, PlanningContext context)
 {
     private readonly List<Step> steps = new(capacity: 2);
@@ -21,7 +21,7 @@ public sealed class Decision(JobState? state, PlanningContext context)
 
     public IEnumerable<JobEvent> Events => steps.Select(s => s.Event);
 
-    /// <summary>Null where nobody asked.</summary>
+    /// <summary>Null if no client command caused the decision.</summary>
     public JobReply? Reply { get; private set; }
 
     internal JobState Job => State ?? throw new InvalidOperationException("The job does not exist.");
@@ -33,7 +33,7 @@ public sealed class Decision(JobState? state, PlanningContext context)
         return this;
     }
 
-    /// <summary>From here on these are the calendars that apply.</summary>
+    /// <summary>Applies these calendars for the rest of the decision.</summary>
     internal void Bind(CalendarCatalogue calendars)
     {
         if (State is not null) State = State.Bind(calendars);
@@ -46,39 +46,34 @@ public sealed class Decision(JobState? state, PlanningContext context)
     }
 }
 
-/// <summary>One event of a decision, and the state that it found.</summary>
+/// <summary>One event of a decision, and the job's state before it.</summary>
 public readonly record struct Step(JobState? Before, JobEvent Event);
 
-/// <summary>What the rules need to know of the world.</summary>
+/// <summary>The time, settings and cluster state that the scheduling rules use.</summary>
 /// <param name="ArmAhead">How long before its due time an attempt is handed to its executor.</param>
 /// <param name="NoNodeGrace">How long past its due time an execution waits for an eligible node before it is skipped.</param>
 /// <param name="Nodes">Executors that can take work now, ordered by name.</param>
 public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, TimeSpan NoNodeGrace, IReadOnlyList<NodeInfo> Nodes)
 {
-    /// <summary>Due times up to here are planned now.</summary>
+    /// <summary>Due times up to this instant are planned now.</summary>
     public DateTimeOffset Horizon => Now + ArmAhead;
 
-    /// <summary>Every calendar that there is.</summary>
+    /// <summary>All calendars of the cluster.</summary>
     public CalendarCatalogue Calendars { get; init; } = CalendarCatalogue.Empty;
 
-    /// <summary>When this scheduler took the job over. Executors need a moment to report to it, so nothing is skipped for want of a node before the grace has passed from here.</summary>
+    /// <summary>When this scheduler took over the job. The grace period for a missing node starts no earlier, because executors need time to report.</summary>
     public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
 
-    /// <summary>Some executors have not reported to this new scheduler yet, and are about to.</summary>
+    /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool AwaitsNodes { get; init; }
 
-    /// <summary>
-    /// Whether a due time had better wait for those: else the first that report would get all the work, and a job for all nodes would run on them alone.
-    /// </summary>
+    /// <summary>Whether a due time should wait for the remaining executors. Otherwise the first to report would get all the work, and a job for all nodes would run only on them.</summary>
     internal bool IsTooEarlyFor(Target target, DateTimeOffset due) => AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
 
-    /// <summary>Executors that stop or have stopped, and have not come back.</summary>
+    /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
     public ImmutableArray<StoppedNode> Stopped { get; init; } = [];
 
-    /// <summary>
-    /// Since when a job that wants a node from some instant on waits for want of one. A node that stops does its last work meanwhile, and after
-    /// a crash would have been back by now: the wait begins when it has left.
-    /// </summary>
+    /// <summary>When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a matching node shuts down gracefully, the wait begins only once it has left, because it cannot restart while it finishes its work.</summary>
     internal DateTimeOffset WithoutNodeSince(Target target, DateTimeOffset from)
     {
         var since = Instants.Later(from, Since);
@@ -87,28 +82,28 @@ public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, Time
         return since;
     }
 
-    /// <summary>Whether an executor has said that an attempt runs; such an attempt is not revoked.</summary>
+    /// <summary>Whether an executor has reported an attempt as running. Such an attempt is not revoked.</summary>
     public Func<AttemptId, bool> HasStarted { get; init; } = _ => false;
 
-    /// <summary>Which jobs run after which.</summary>
+    /// <summary>The dependent jobs of each job.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; init; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     internal ImmutableArray<JobId> FollowersOf(JobId job) => Followers.GetValueOrDefault(job, []);
 
-    /// <summary>Why the job at hand is quarantined: its present schedule cannot be asked what is due. Null: it is not.</summary>
+    /// <summary>Why the current job is quarantined, which means that its schedule cannot be evaluated. Null if it is not.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>What is known of slots under limits.</summary>
+    /// <summary>The known state of slots under concurrency limits.</summary>
     public SlotState Slots { get; init; } = NoSlots;
 
     private static readonly SlotState NoSlots = new(SlotLimits.None);
 
-    /// <summary>How much beyond its own rate a job may fire.</summary>
+    /// <summary>How far a job may exceed its schedule's rate.</summary>
     public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
 
-    /// <summary>The latest known store rollback; null: none.</summary>
+    /// <summary>The latest known store rollback, if any.</summary>
     public StoreRollback? Rollback { get; init; }
 
-    /// <summary>The pauses of a label's jobs or of all.</summary>
+    /// <summary>Pauses that apply to all jobs with a label, or to all jobs.</summary>
     public PauseRules PauseRules { get; init; } = PauseRules.None;
 }

@@ -3,23 +3,20 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Which jobs run after which, over the whole cluster. Holds at least what is saved: what is about to be saved counts already, so that
-/// of two jobs that would follow each other only one is saved, and no end of a parent goes by unheard.
-/// </summary>
+/// <summary>The job dependencies of the whole cluster. It includes pending saves, so that two concurrent saves cannot create a dependency cycle, and no upstream result is missed.</summary>
 public sealed class DependencyGraph
 {
     private readonly Dictionary<JobId, Edges> jobs = [];
     private ImmutableHashSet<JobId> changed = [];
     private long lastReservation;
 
-    /// <summary>The jobs that run after each one, by name.</summary>
+    /// <summary>The dependent jobs of each job, sorted by name.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; private set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
-    /// <summary>The other way round: whom each job runs after, or is about to.</summary>
+    /// <summary>The upstream jobs of each job, including pending saves.</summary>
     public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents => jobs.Select(j => KeyValuePair.Create(j.Key, j.Value.All.ToImmutableArray()));
 
-    /// <summary>The circle that would come about, from the job by those that run after it back to itself; null: there is none.</summary>
+    /// <summary>The dependency cycle that these parents would create, from the job through its dependents back to itself. Null if there is none.</summary>
     public ImmutableArray<JobId>? CircleOf(JobId job, ImmutableArray<JobId> parents)
     {
         var cameFrom = new Dictionary<JobId, JobId>();
@@ -34,31 +31,31 @@ public sealed class DependencyGraph
         return null;
     }
 
-    /// <summary>Null: it may run after these.</summary>
+    /// <summary>Returns a refusal if these parents would create a dependency cycle, or else null.</summary>
     public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => CircleOf(job, parents) is { } circle
         ? new JobReply.Refused($"after: '{job}' would run after itself: {string.Join(" -> ", circle)}; take one of these out of the other's `after`")
         : null;
 
-    /// <summary>The job is about to be saved with these parents.</summary>
-    /// <returns>By which <see cref="Settle"/> ends it; greater than any before.</returns>
+    /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
+    /// <returns>An increasing reservation number, to pass to <see cref="Settle"/>.</returns>
     public long Reserve(JobId job, ImmutableArray<JobId> parents)
     {
         Change(job, edges => edges with { Reserved = edges.Reserved.Add((++lastReservation, parents)) });
         return lastReservation;
     }
 
-    /// <summary>The job is saved as having these parents; reservations up to this one have been carried out or lost.</summary>
+    /// <summary>Records the job's saved parents, and releases reservations up to this one, which were either saved or lost.</summary>
     public void Settle(JobId job, long reservation, ImmutableArray<JobId> parents) =>
         Change(job, edges => new Edges(parents, edges.Reserved.RemoveAll(r => r.Number <= reservation)));
 
-    /// <summary>All that is saved of the jobs of one partition.</summary>
+    /// <summary>Replaces the saved dependencies of all jobs in one partition.</summary>
     public void SettleAll(Func<JobId, bool> isOfPartition, IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> saved)
     {
         var now = saved.ToDictionary();
         foreach (var job in jobs.Keys.Where(isOfPartition).Union(now.Keys).ToList()) Settle(job, 0, now.GetValueOrDefault(job, []));
     }
 
-    /// <summary>The parents that have got or lost a follower since this was asked last.</summary>
+    /// <summary>Returns the parents that have gained or lost a dependent job since the last call.</summary>
     public ImmutableHashSet<JobId> TakeChanged()
     {
         var taken = changed;

@@ -1,14 +1,14 @@
 namespace Dcron.Core.Rules;
 
-/// <summary>Which attempts of a process that is gone stay open, among those that may have started there.</summary>
+/// <summary>Which possibly started attempts stay open after their executor process is gone.</summary>
 public enum Doubt
 {
-    /// <summary>None: the wait for its node is over.</summary>
+    /// <summary>None, because the wait for the node has expired.</summary>
     Expired,
 
-    /// <summary>Its commands died with it. An attempt without a reported start stays open if it may run at most once.</summary>
+    /// <summary>The commands died with the process. An attempt without a reported start stays open if it may run at most once.</summary>
     AwaitsUnconfirmed,
 
-    /// <summary>Its commands outlive it, so all of them may still be running. That goes for every job type, because an edit may have changed it.</summary>
+    /// <summary>The commands outlive the process, so all may still be running. This applies to every job type, because an edit may have changed the type.</summary>
     AwaitsAll,
 }

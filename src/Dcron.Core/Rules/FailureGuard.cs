@@ -4,17 +4,14 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules of <see cref="JobDefinition.PauseAfterFailures"/>. An execution gets a node only if the failure of all those ahead of it would
-/// not pause the job. So no execution starts after the last allowed failure, however late the scheduler learns of it.
-/// </summary>
+/// <summary>The rules of <see cref="JobDefinition.PauseAfterFailures"/>. An execution gets a node only if the job would not be paused even if all earlier open executions failed. So none starts after the last allowed failure, however late the scheduler learns of it.</summary>
 internal static class FailureGuard
 {
     /// <summary>Call it in the decision that ends the execution, so that the failure and the pause are one journal write.</summary>
     public static void PauseIfReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
         if (!FailureStreak.Counts(outcome) || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job) return;
-        // A pause that ends by itself, or with its rule, would let the job fail again unattended.
+        // Replace a pause that expires or belongs to a rule, because after it the job would fail again unattended.
         if (job.ConsecutiveFailures < limit || job.Pause?.Outlasts(until: null) == true) return;
 
         var count = job.ConsecutiveFailures;
@@ -23,13 +20,13 @@ internal static class FailureGuard
         Pauses.Hold(decision, new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.ByFailureGuard });
     }
 
-    /// <summary>An execution whose outcome must be known before another may get a node; null: there is none.</summary>
-    /// <param name="waiting">Null: a new execution, which is behind all open ones.</param>
+    /// <summary>An execution whose outcome must be known before another may get a node, or null if there is none.</summary>
+    /// <param name="waiting">The waiting execution, or null for a new one, which comes after all open ones.</param>
     public static OpenExecution? Awaited(JobState job, OpenExecution? waiting)
     {
         if (job.Definition.PauseAfterFailures == 0 || (waiting is not null && (waiting.Forced || HasHadNode(waiting)))) return null;
 
-        // At or beyond the limit, as for manual runs of the paused job, one runs at a time.
+        // At or above the limit, as with manual runs of the paused job, executions run one at a time.
         var room = Math.Max(1, job.Definition.PauseAfterFailures - job.ConsecutiveFailures);
         OpenExecution? first = null;
         foreach (var open in job.Open)

@@ -13,8 +13,8 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public static class ImportedLines
 {
-    /// <summary>What a line and its import have in common; null: the job is not a shell command.</summary>
-    /// <remarks>Without backslashes, because cron makes one of two, and an import keeps both.</remarks>
+    /// <summary>The key that a line shares with its imported job. Null if the job is not a shell command.</summary>
+    /// <remarks>Backslashes are removed, because cron collapses a doubled backslash while an import keeps both.</remarks>
     public static (string Schedule, string Command)? KeyOf(JobDefinition job) =>
         job.Work is ShellWork { Command: { } command } ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal)) : null;
 
@@ -22,9 +22,9 @@ public static class ImportedLines
     public static Duplication Compare(JobDefinition line, JobState imported, LineSite site, DateTimeOffset now)
     {
         var job = imported.Definition;
-        // Pausing the imported jobs is the documented way back to a crontab.
+        // Pausing the imported jobs is the documented rollback to a crontab.
         if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } }) return Duplication.None;
-        // The node must hear of a job that starts soon before it arms the same due time.
+        // Include a job that starts soon, so that the node learns of it before arming the same due time.
         if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold) return Duplication.None;
         var user = ((ShellWork)job.Work).User;
         if (user is not null && user != ((ShellWork)line.Work).User) return Duplication.None;
@@ -46,8 +46,8 @@ public static class ImportedLines
     }
 }
 
-/// <summary>Where a watched line is.</summary>
-/// <param name="Host">The name of its machine, as an import records it.</param>
+/// <summary>The node and machine of a watched line.</summary>
+/// <param name="Host">The machine's name, as an import records it.</param>
 /// <param name="IsOnlyNode">Its node is the scheduler and the only executor, so the cluster starts when the machine boots.</param>
 /// <param name="HasOtherAccounts">Another account on that machine has the same line.</param>
 public sealed record LineSite(NodeInfo Node, string Host, bool IsOnlyNode, bool HasOtherAccounts);
@@ -57,10 +57,10 @@ public enum Duplication
     None,
     Certain,
 
-    /// <summary>The job does not say which machine it was imported from.</summary>
+    /// <summary>The job does not record which machine it was imported from.</summary>
     UnknownMachine,
 
-    /// <summary>The job does not say which account's line it is.</summary>
+    /// <summary>The job does not record which account its line belonged to.</summary>
     UnknownAccount,
 
     /// <summary>An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of its machine.</summary>

@@ -4,14 +4,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Whether a parent will yet say anything of a due time that a follower waits for. It goes from the parent to all that comes before it, each in
-/// its partition, and ends with the first that may yet speak: its word reaches the follower by itself. Where none is left, the follower waits in vain.
-/// </summary>
-/// <remarks>
-/// Whatever is asked has all that comes before it asked first. So a word that is on its way down the chain meanwhile is met further down, or has
-/// reached the follower.
-/// </remarks>
+/// <summary>Determines whether a parent can still deliver a result for a due time that a dependent job waits for. It visits the parent and all its upstream jobs, each in its own partition. It stops at the first that may still produce a result, which will then arrive normally. If there is none, the dependent job would wait forever.</summary>
+/// <remarks>Upstream jobs are checked before their dependents. A result in transit is therefore either found further down the chain, or has reached the dependent job.</remarks>
 public sealed record Inquiry
 {
     public Inquiry(JobId follower, JobId parent, DateTimeOffset due, string suffix)
@@ -32,21 +26,21 @@ public sealed record Inquiry
 
     private ImmutableHashSet<JobId> Seen { get; init; }
 
-    /// <summary>Who is to be asked next; null: nobody is left.</summary>
+    /// <summary>The next job to check, or null if none is left.</summary>
     public JobId? Next => Left.IsEmpty ? null : Left.Peek().Job;
 
-    /// <summary>Why nothing comes; null: nobody has been asked yet.</summary>
+    /// <summary>Why no result will arrive. Null until a job has been checked.</summary>
     public Cause? Cause { get; private init; }
 
-    /// <summary>The question after <see cref="Next"/> has been asked; null: that may yet speak.</summary>
-    /// <param name="job">Null: there is none of that name.</param>
+    /// <summary>Checks the job <see cref="Next"/> and returns the advanced state, or null if that job may still produce a result.</summary>
+    /// <param name="job">Null if no job has that name.</param>
     public Inquiry? Ask(JobState? job, PlanningContext context)
     {
         var rest = Left.Pop(out var asked);
         if (job is not null && (IsPending(job) || MayYetBegin(job, context))) return null;
         if (job is { Deleted: false, Parents: { IsEmpty: false } parents } && !asked.ParentsAsked)
         {
-            // The first that is silent of its own accord says why.
+            // Check the parents first, so that the cause names the most upstream job without a result.
             var further = parents.Where(parent => !Seen.Contains(parent)).ToList();
             return this with { Left = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) => stack.Push((parent, false))), Seen = Seen.Union(further) };
         }
@@ -54,7 +48,7 @@ public sealed record Inquiry
         return this with { Left = rest, Cause = Cause ?? WhySilent(asked.Job, job, context) };
     }
 
-    // What is open, what waits, and what its followers are still owed.
+    // Whether the job has an open execution for the due time, or a result not yet delivered to its dependent jobs.
     private bool IsPending(JobState job) =>
         job.Open.Any(open => open.Due == Due && (open.InPlaceOf ?? open.Id.Suffix ?? "") == Suffix)
         || job.ParentOutbox.Undelivered.Any(end => end.Due == Due && end.Suffix == Suffix);

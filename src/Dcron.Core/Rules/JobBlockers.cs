@@ -4,14 +4,14 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Rules;
 
 /// <summary>Why enabled jobs cannot run or are unreported, given the current nodes and jobs.</summary>
-/// <param name="nodes">Empty: they are not known yet, and nothing is said about them.</param>
+/// <param name="nodes">Empty if the nodes are not known yet, in which case no node problems are reported.</param>
 public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists, DateTimeOffset now)
 {
     private readonly NodeAvailability availability = new(nodes, now);
 
     public static readonly JobBlockers None = new([], _ => true, default);
 
-    /// <summary>Null: nothing is known to block the job, or it is paused or quarantined.</summary>
+    /// <summary>The problem that blocks the job. Null if none is known, or if the job is paused or quarantined.</summary>
     public JobProblem? Find(JobView job)
     {
         if (job.Pause is not null || job.Fault is not null) return null;

@@ -9,25 +9,22 @@ public static partial class JobDecisions
 {
     private const string Recalendared = "a calendar of the job was changed";
 
-    /// <summary>
-    /// The calendars are others: where that changes what applies to the job, it is as if its schedule had been edited. Nothing is decided
-    /// where it does not.
-    /// </summary>
-    /// <param name="state">Under the calendars as they were.</param>
-    /// <param name="context">With the calendars as they are.</param>
+    /// <summary>Handles a calendar change. If it affects the job, it is treated like a schedule edit. Otherwise the decision is empty.</summary>
+    /// <param name="state">The job, bound to the old calendars.</param>
+    /// <param name="context">The context with the new calendars.</param>
     public static Decision CalendarsChanged(JobState state, PlanningContext context)
     {
         var decision = new Decision(state, context);
         var bound = state.Bind(context.Calendars);
         if (state.Deleted || ReferenceEquals(bound, state)) return decision;
-        // No execution comes or goes by a word that is written differently.
+        // A changed description does not affect any execution.
         if (SaysTheSame(state.Definition.Applied, bound.Definition.Applied)) decision.Bind(context.Calendars);
         else ChangeCalendars(decision);
         Planning.Plan(decision);
         return decision;
     }
 
-    // Up to now the calendars hold as they were. What a pause holds back is settled when the job goes on, by the calendars of then.
+    // The old calendars apply up to now. Due times held by a pause are settled on resume, with the calendars in effect then.
     private static void ChangeCalendars(Decision decision)
     {
         if (decision.Job.Pause is null) SettleOldSchedule(decision, Recalendared + " before it could start");

@@ -4,7 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-// Runs by hand, and their end.
+// Manual runs and kills.
 public static partial class JobDecisions
 {
     internal static Decision Run(Decision decision, JobCommand.Run run, DateTimeOffset due)
@@ -27,7 +27,7 @@ public static partial class JobDecisions
         }
 
         PendingPlacement.Plan(decision, PlannedRun(job, decision.Context, id, run, [PendingPlacement.Nowhere]));
-        // Where it waits for its turn, what is armed for later would start beside it: that is taken back, and gets in line behind it.
+        // The run has to wait, and attempts armed for later would overlap it. Revoke them, so that they queue behind it.
         if (nodes is null && !OverlapRules.AtExecutor(job.Definition)) Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
         Planning.Plan(decision);
         return decision.Answer(new JobReply.RunAccepted(id));
@@ -44,7 +44,7 @@ public static partial class JobDecisions
 
     private static string? PlaceOf(JobCommand.Run run) => run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
 
-    // The suffix is the client's: the same request again, perhaps hours later, is the same run.
+    // The client chooses the suffix as an idempotency key, so a repeated request, even hours later, refers to the same run.
     private static JobReply? AnswerKnown(JobState job, JobCommand.Run run)
     {
         foreach (var recent in job.RecentRuns)
@@ -73,7 +73,7 @@ public static partial class JobDecisions
         if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty) return null;
         if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
             return $"{open.Id} is still running or queued, and the job's overlap policy is skip; wait for it to finish, or force the run";
-        // Where nobody can see both, the run and what is armed could not be kept apart.
+        // No single executor would see both the run and the armed attempt, so none could prevent their overlap.
         return OverlapRules.AtExecutor(job.Definition) && OverlapRules.DecidedWhenDue(job, context)
             ? $"{job.Open[0].Id} is armed on a node that no longer accepts work, and the job's overlap policy is skip; retry after it, or force the run"
             : null;
@@ -91,7 +91,7 @@ public static partial class JobDecisions
     private static Decision Kill(Decision decision, JobCommand.Kill kill)
     {
         if (decision.State?.Find(kill.Execution) is not { } open) return decision.Answer(new JobReply.NotFound(kill.Job));
-        // The caller's labels were checked against the job that has the name, not the one that started this execution.
+        // The caller's labels were checked against the current job of this name, not the deleted one that started this execution.
         if (kill.Caller is { IsLimited: true } && decision.Job.IsOrphan(open)) return decision.Answer(new JobReply.NotFound(kill.Job));
         Kills.Kill(decision, kill.Execution, kill.Reason);
         var nodes = open.Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking).Select(a => a.Id.Node);

@@ -4,7 +4,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for what clients ask of a job. Pure: the same state, command and context give the same decision.</summary>
+/// <summary>The rules for client commands on a job. They are deterministic: the same state, command and context give the same decision.</summary>
 public static partial class JobDecisions
 {
     public static Decision Decide(JobState? state, JobCommand command, PlanningContext context)
@@ -30,8 +30,8 @@ public static partial class JobDecisions
         };
     }
 
-    /// <summary>Runs a <c>@reboot</c> job: the cluster has started.</summary>
-    /// <param name="doubtGrace">How long it may take until it is known that what ran when the machines went down runs no more.</param>
+    /// <summary>Runs a <c>@reboot</c> job after the cluster has started.</summary>
+    /// <param name="doubtGrace">How long it may take to learn that attempts from before the outage are no longer running.</param>
     public static Decision ClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
     {
         var decision = new Decision(state, context);
@@ -47,7 +47,7 @@ public static partial class JobDecisions
         if (!context.Slots.IsLimited(state.Definition) && OverlapRules.Choose(state, context, id, forced: false) is { Count: > 0 } nodes)
             return decision.Emit(Planning.Planned(state, context.Now, id, Trigger.Schedule, nodes, context.Now));
 
-        // The node that it is for may come up a little later than the scheduler: it waits, like one whose node was lost.
+        // The target node may start slightly later than the scheduler, so the execution waits as if its node had been lost.
         PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now);
         return decision;
     }
@@ -83,7 +83,7 @@ public static partial class JobDecisions
         }
 
         var launchesLike = job.Definition.LaunchesLike(definition);
-        // New labels may put it under another blackout.
+        // New labels may subject the job to another blackout.
         var relabelled = launchesLike && !job.Definition.Applied.SequenceEqual(definition.Applied);
         if (relabelled) ChangeCalendars(decision);
         if (!launchesLike) SettleOldSchedule(decision, "the job was edited before it could start");
@@ -96,7 +96,7 @@ public static partial class JobDecisions
         return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
     }
 
-    // Due times up to now belong to the old definition: they are planned with it if they can be, else skipped with the reason.
+    // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest with the reason.
     private static void SettleOldSchedule(Decision decision, string reason)
     {
         if (decision.Context.Fault is null) Planning.PlanOnlyDue(decision);
@@ -106,7 +106,7 @@ public static partial class JobDecisions
     private static void SkipUnplanned(Decision decision, string reason)
     {
         var (job, through) = (decision.Job, JobState.WholeSecond(decision.Now));
-        // What a faulty schedule would have yielded cannot be told, only that none of it ran.
+        // The due times of a faulty schedule are unknown, so skip the whole range.
         if (decision.Context.Fault is { } fault)
             decision.Emit(new JobEvent.DueTimesSkipped(job.Name, decision.Now, job.Cursor, Instants.Later(through, job.Cursor), $"quarantined: {fault}"));
         else
@@ -127,14 +127,14 @@ public static partial class JobDecisions
         return decision.Answer(new JobReply.Accepted(JobChange.Deleted, revision, []));
     }
 
-    /// <summary>The job goes, and what is armed of it does not start; what runs goes on.</summary>
+    /// <summary>Deletes the job and revokes its armed attempts. Running attempts continue.</summary>
     internal static void Remove(Decision decision)
     {
         var job = decision.Job;
         SkipUnplanned(decision, "the job was deleted before it could start");
         Joins.SkipAll(decision, "the job was deleted while it waited for its parents");
         decision.Emit(new JobEvent.Deleted(job.Name, decision.Now));
-        // From here on it is a deleted job that is revoked, so nothing of it is placed anew.
+        // Revoke after the deletion, so that no attempt is placed again.
         if (decision.State is not null) Revoke(decision, _ => true, "the job was deleted");
     }
 
@@ -151,7 +151,7 @@ public static partial class JobDecisions
         }
 
         if (armed.Count > 0) decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
-        // Nobody holds these, so nobody has to be asked.
+        // No executor holds these attempts, so they need no confirmation.
         foreach (var id in unplaced) Results.Disarmed(decision, id);
     }
 }
