@@ -70,9 +70,12 @@ public static class StoredReason
     public static bool IsMark(Outcome? outcome, string? reason) => outcome is Outcome.Skipped or Outcome.Succeeded && Starts(reason ?? "", MarkPrefix);
 
     /// <summary>Why and by whom a due time was marked, such as <c>loaded manually (by ada)</c>.</summary>
-    internal static string NoteOfMark(string reason) => reason.Split(": ", 2) is [var head, var why] && Starts(head, MarkPrefix)
-        ? why + (head.Length > MarkPrefix.Length ? $" ({head[(MarkPrefix.Length + 1)..]})" : "")
-        : reason;
+    internal static string NoteOfMark(string reason)
+    {
+        if (reason.Split(": ", 2) is not [var head, var why] || !Starts(head, MarkPrefix)) return reason;
+        var hasAuthor = head.Length > MarkPrefix.Length;
+        return hasAuthor ? $"{why} ({head[(MarkPrefix.Length + 1)..]})" : why;
+    }
 
     internal static string Unrecorded(string node) => $"node {node}{UnrecordedSuffix}";
 
@@ -119,8 +122,12 @@ public static class StoredReason
     private static bool Starts(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
 
     // An alert's cause is a dependency reason without its prefix, so the templates omit the prefix.
-    private static string Reword(string reason, int depth) =>
-        depth == 0 ? reason : (IsDependency(reason) ? ByTemplate(WithoutDependencyPrefix(reason), depth) : null) ?? ByTemplate(reason, depth) ?? reason;
+    private static string Reword(string reason, int depth)
+    {
+        if (depth == 0) return reason;
+        if (IsDependency(reason) && ByTemplate(WithoutDependencyPrefix(reason), depth) is { } text) return text;
+        return ByTemplate(reason, depth) ?? reason;
+    }
 
     private static string? ByTemplate(string reason, int depth)
     {

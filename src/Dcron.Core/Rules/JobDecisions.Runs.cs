@@ -33,14 +33,17 @@ public static partial class JobDecisions
         return decision.Answer(new JobReply.RunAccepted(id));
     }
 
-    private static JobEvent.ExecutionPlanned PlannedRun(JobState job, PlanningContext context, ExecutionId id, JobCommand.Run run, IReadOnlyList<NodeInfo> nodes) =>
-        Planning.Planned(job, context.Now, id, run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill, nodes, context.Now) with
+    private static JobEvent.ExecutionPlanned PlannedRun(JobState job, PlanningContext context, ExecutionId id, JobCommand.Run run, IReadOnlyList<NodeInfo> nodes)
+    {
+        var trigger = run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill;
+        return Planning.Planned(job, context.Now, id, trigger, nodes, context.Now) with
         {
             InPlaceOf = PlaceOf(run),
             Forced = run.Force,
             Overrides = run.Overrides.IsEmpty ? null : run.Overrides.WithSecretsOf(job.Definition),
             By = run.By,
         };
+    }
 
     private static string? PlaceOf(JobCommand.Run run) => run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
 
