@@ -7,13 +7,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// What keeps a job from doing as it says, though nothing is wrong with its document: the same for API, pages, command line and doctor. Each warning
-/// begins with the member of the document that it is about, such as <c>target:</c> or <c>schedule:</c>, by which programs tell what it is.
-/// </summary>
+/// <summary>Warnings about a valid job that may not run as intended, shared by the API, web UI, CLI and doctor. Each begins with the field that it concerns, such as <c>target:</c> or <c>schedule:</c>, which clients use to classify it.</summary>
 public static class JobWarnings
 {
-    /// <param name="nodes">Every node that is known; empty: that is not known.</param>
+    /// <param name="nodes">All known nodes. Empty if they are not known.</param>
     /// <param name="exists">Whether there is a job of that name.</param>
     public static ImmutableArray<string> Of(Target target, Schedule schedule, IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists)
     {
@@ -25,10 +22,10 @@ public static class JobWarnings
     public static ImmutableArray<string> OfWatched(JobView job, NodeAvailability nodes) =>
         nodes.ProblemOf(job) is { } problem ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"] : [];
 
-    /// <summary>The warnings that depend on the schedule alone. Such a job runs, but perhaps not when its author meant.</summary>
+    /// <summary>The warnings that depend only on the schedule. Such a job runs, but perhaps not at the intended times.</summary>
     public static ImmutableArray<string> OfSchedule(Schedule schedule) => [.. ScheduleWarnings.Of(schedule).Select(warning => $"schedule: {warning}")];
 
-    /// <summary>The storage format keeps members of release 0.2.0 away from new fields, but not its linked executors, which drop them.</summary>
+    /// <summary>Warns of linked executors of release 0.2.0, which ignore new fields. The storage format protects only members of that release.</summary>
     public static ImmutableArray<string> OfOldExecutors(JobDefinition job, IEnumerable<NodeView> nodes)
     {
         if (job.Work is not ShellWork { SuccessExitCodes.IsEmpty: false }) return [];
@@ -38,10 +35,10 @@ public static class JobWarnings
             : [$"work.successExitCodes: executors of release 0.2.0 report these exit codes as failures; upgrade {NameList.Some([.. old])}"];
     }
 
-    /// <summary>Why no node can run what has this target; null: one can.</summary>
+    /// <summary>Why no node can run a job with this target, or null if one can.</summary>
     public static string? WhyNobody(Target target, IEnumerable<NodeView> nodes)
     {
-        // Asked for each job of a list, of thousands of nodes: mostly one of the first will do.
+        // Fast path: this runs for each job in a list, with up to thousands of nodes, and one of the first usually matches.
         if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyIdle(n) is null && Targeting.Matches(target, n.Name, n.Tags))) return null;
         var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting")).ToList();
         var fitting = executors.Where(n => Targeting.Matches(target, n.Name, n.Tags)).ToList();

@@ -7,19 +7,16 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules of jobs that run after others. An execution of such a job has the due time and the suffix of the execution that began the
-/// chain, so the ends of several parents that stem from one due time meet in one join.
-/// </summary>
+/// <summary>The rules for dependent jobs. Their executions inherit the due time and suffix of the execution that began the chain, so the results of several parents for one due time are collected in one join.</summary>
 public static class Joins
 {
-    /// <summary>Executions of a parent have ended. Those that the job has heard of change nothing, nor do those of a parent that it does not follow.</summary>
+    /// <summary>Applies a parent's results. Duplicates, and results from a job that is not a parent, are ignored.</summary>
     public static void Hear(Decision decision, JobId parent, long epoch, ImmutableArray<UndeliveredEnd> ends)
     {
         foreach (var end in ends)
         {
             if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
-            // What had ended, or was to begin, before the job was created is not for it.
+            // Ignore executions that ended, or should have started, before this job was created.
             if (end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt) || job.FollowerInbox.HasHeard(parent, epoch, end.Number)) continue;
             var id = new ExecutionId(parent, end.Due, end.Suffix);
             var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
@@ -27,21 +24,21 @@ public static class Joins
         }
     }
 
-    /// <summary>A parent has nothing to say of a due time, and never will: see <see cref="Inquiry"/>.</summary>
+    /// <summary>Records that a parent will never deliver a result for a due time. See <see cref="Inquiry"/>.</summary>
     public static void HearNothing(Decision decision, JobId parent, DateTimeOffset due, string suffix, Cause cause)
     {
         if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
-        // It has spoken meanwhile.
+        // The parent's result may have arrived in the meantime.
         if (job.FollowerInbox.Find(due, suffix) is not { Settled: false } join || !Missing(job, join).Contains(parent)) return;
         Hear(decision, new JobEvent.ParentEnded(job.Name, decision.Now, new ExecutionId(parent, due, suffix), Outcome.Skipped, Epoch: 0, Number: 0) { Cause = cause });
     }
 
-    /// <summary>A follower knows of the ends of this job through <paramref name="number"/>.</summary>
+    /// <summary>Records that a dependent job has acknowledged this job's results through <paramref name="number"/>.</summary>
     public static Decision Told(JobState job, PlanningContext context, JobId follower, long number) =>
         new Decision(job, context).Emit(new JobEvent.FollowerTold(job.Name, context.Now, follower, number));
 
-    /// <summary>Starts what is ready to run.</summary>
-    /// <param name="cause">Why it may be late, for the reason of a skip.</param>
+    /// <summary>Starts the joins that are ready.</summary>
+    /// <param name="cause">Why a join may be late, for the skip reason.</param>
     internal static void Plan(Decision decision, string cause)
     {
         if (decision.Job.Pause is not null || decision.Job.FollowerInbox.Joins.IsEmpty) return;
@@ -49,20 +46,20 @@ public static class Joins
         foreach (var join in Ready(decision.Job, decision.Now)) Start(decision, join);
     }
 
-    /// <summary>What became ready during a pause is a misfire: the job's policy says what of it still runs.</summary>
+    /// <summary>Joins that became ready during a pause are misfires, so the misfire policy decides which still run.</summary>
     internal static void SettlePause(Decision decision, MisfirePolicy misfire, string cause) =>
         SettleReady(decision, misfire, cause, heardBefore: DateTimeOffset.MaxValue, expected: true);
 
-    /// <summary>Skips all that still waits: its parents, or the job, are not what they were.</summary>
+    /// <summary>Skips all waiting joins, because the job or its parents have changed.</summary>
     internal static void SkipAll(Decision decision, string reason)
     {
         foreach (var join in decision.Job.FollowerInbox.Joins.Where(j => !j.Settled)) Skip(decision, join, reason, expected: true);
     }
 
-    /// <summary>Whether something is ready that could not be started yet.</summary>
+    /// <summary>Whether a join is ready but could not be started yet.</summary>
     internal static bool Waits(JobState job) => job.Pause is null && !job.FollowerInbox.Joins.IsEmpty && Ready(job, DateTimeOffset.MaxValue).Any();
 
-    /// <summary>Whether some due time waits for parents that have not ended.</summary>
+    /// <summary>Whether any due time is waiting for unfinished parents.</summary>
     public static bool WaitsForParents(JobState job)
     {
         foreach (var join in job.FollowerInbox.Joins)
@@ -70,14 +67,13 @@ public static class Joins
         return false;
     }
 
-    /// <summary>The parents that its due times wait for.</summary>
+    /// <summary>Each parent that a join is still waiting for, with that join.</summary>
     public static IEnumerable<(JobId Parent, Join Join)> Awaited(JobState job) =>
         job.FollowerInbox.Joins.Where(join => IsAwaiting(job, join)).SelectMany(join => Missing(job, join).Select(parent => (parent, join)));
 
     private static bool IsAwaiting(JobState job, Join join) =>
         !join.Settled && join.Ends.Length < job.Parents.Length && !IsReady((AfterSchedule)job.Definition.Schedule, join);
 
-    /// <summary>Parents that a join still waits for.</summary>
     public static ImmutableArray<JobId> Missing(JobState job, Join join) => [.. job.Parents.Where(p => join.Ends.All(end => end.Parent != p))];
 
     private static void Hear(Decision decision, JobEvent.ParentEnded end)
@@ -85,7 +81,7 @@ public static class Joins
         var (due, suffix, inbox) = (end.Parent.Due, end.Parent.Suffix, decision.Job.FollowerInbox);
         if (inbox.FindMissed(due, suffix) is { } missed)
         {
-            // Only what a person has asked for again brings a due time back; a parent that is merely late does not.
+            // Only a requested rerun revives a missed due time. A parent that is merely late does not.
             var told = missed.With(new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause }, decision.Now);
             var revives = end.Again && Impossible((AfterSchedule)decision.Job.Definition.Schedule, told) is null;
             if (revives) MakeRoom(decision, due, suffix);
@@ -100,7 +96,7 @@ public static class Joins
         else if (decision.Job.FollowerInbox.Find(due, suffix) is { Settled: false } join) Judge(decision, join, end.Parent);
     }
 
-    // Nobody who comes after the job is told: it may have run for this due time, long ago.
+    // Dependent jobs are not notified, because this job may already have run for this due time.
     private static void SkipLate(Decision decision, ExecutionId parent)
     {
         var reason = $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
@@ -108,7 +104,7 @@ public static class Joins
         decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason) { Cause = cause });
     }
 
-    // The oldest join gives way to a new one, and not in silence.
+    // Evicts the oldest join for a new one, and records that as a skip.
     private static void MakeRoom(Decision decision, DateTimeOffset due, string suffix)
     {
         var job = decision.Job;
@@ -133,11 +129,10 @@ public static class Joins
         return others.Count >= (after.Join == AfterJoin.All ? 1 : after.Jobs.Length) ? others[^1] : null;
     }
 
-    // What did not run has neither succeeded nor failed. It is done where something before it ran: what cleans up behind a chain runs however
-    // far that came, and not on a day on which it did not begin.
+    // A parent that did not run has neither succeeded nor failed. It counts as done if an upstream job ran, so a cleanup job runs however far the chain got, but not if the chain never started.
     private static bool Wants(AfterSchedule after, ParentEnd end) => after.Wants(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
 
-    // A parent that is killed before its time ends early; its followers do not begin before it.
+    // A parent killed before its due time ends early, but its dependent jobs must not start before that time.
     private static IEnumerable<Join> Ready(JobState job, DateTimeOffset now) =>
         job.Definition.Schedule is AfterSchedule after ? job.FollowerInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join)) : [];
 
@@ -154,7 +149,7 @@ public static class Joins
             return;
         }
 
-        // Its parent may be exempt from a blackout that it is under. What stems from a run by hand asks no calendar.
+        // The parent may be exempt from a blackout that applies to this job. Chains started by a manual run ignore calendars.
         if (join.Suffix.Length == 0 && job.Definition.WhyExcluded(join.Due) is { } excluded)
         {
             Skip(decision, join, excluded, expected: true);
@@ -175,7 +170,7 @@ public static class Joins
         }
 
         var nodes = OverlapRules.Choose(job, decision.Context, id, forced: false);
-        // Where it was skipped before, what comes after it has heard so.
+        // If the due time was skipped before, dependent jobs have been notified of the skip, so this run must replace it.
         var inPlaceOf = join.Again ? join.Suffix : null;
         if (nodes is null || decision.Context.Slots.IsLimited(job.Definition))
             PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.Nowhere]));
@@ -204,7 +199,7 @@ public static class Joins
         foreach (var join in late.Where(join => !runs.Contains(join))) Skip(decision, join, Misfires.Reason(misfire, cause), expected);
     }
 
-    // A parent ended otherwise, or did not run itself: all that comes after it names what began that.
+    // A parent did not meet the condition or did not run. Every downstream skip names the root cause.
     private static void SkipAfter(Decision decision, Join join, ParentEnd end)
     {
         var job = decision.Job;

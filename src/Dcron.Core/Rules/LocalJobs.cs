@@ -5,13 +5,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>What a node needs besides the usual rules to plan its own crontab lines.</summary>
+/// <summary>Additional rules for a node that plans its own per-node crontab lines.</summary>
 public static class LocalJobs
 {
-    /// <summary>cron takes a longer jump for a correction of the clock.</summary>
+    /// <summary>Like cron, treat a longer jump as a clock correction.</summary>
     private static readonly TimeSpan LongestCatchUp = TimeSpan.FromHours(3);
 
-    /// <summary>Skips even what is less than a minute late.</summary>
+    /// <summary>Skips all overdue due times, even those less than a minute late.</summary>
     public static void SkipOverdue(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
@@ -25,7 +25,7 @@ public static class LocalJobs
             Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]), unintended: true);
     }
 
-    /// <summary>The same for an attempt that was open in that state.</summary>
+    /// <summary>Marks an attempt that was open in an outdated saved state as lost.</summary>
     public static void EndUnrecorded(Decision decision, AttemptId id)
     {
         if (decision.State?.Definition.Crontab is { Nodes: [var node] })
@@ -42,7 +42,7 @@ public static class LocalJobs
         Planning.PlanOne(decision, due, Trigger.CatchUp);
     }
 
-    /// <summary>Follows the pause of the job's mirror; null: it has none.</summary>
+    /// <summary>Applies the pause of the job's mirror, or resumes the job if the mirror is not paused.</summary>
     public static void Follow(Decision decision, Pause? pause)
     {
         if (decision.State is not { Deleted: false } job) return;

@@ -4,27 +4,24 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Jobs that run after others which do not exist. That is allowed, so that a set of jobs can be saved and deleted in any order, and said
-/// wherever somebody looks: in the answers to both, in lists, by <c>why</c> and by <c>dcron doctor</c>.
-/// </summary>
+/// <summary>Handles dependencies on jobs that do not exist. These are allowed, so that a set of jobs can be saved and deleted in any order. They are reported in the responses to both, in lists, and by <c>why</c> and <c>dcron doctor</c>.</summary>
 public static class LostParents
 {
-    /// <summary>The parents of a job that do not exist, in the order in which it names them.</summary>
+    /// <summary>The job's parents that do not exist, in declaration order.</summary>
     public static ImmutableArray<JobId> Of(JobDefinition job, Func<JobId, bool> exists) =>
         job.Schedule is AfterSchedule after ? Of(after.Jobs, exists) : [];
 
     public static ImmutableArray<JobId> Of(IEnumerable<JobId> parents, Func<JobId, bool> exists) => [.. parents.Where(parent => !exists(parent))];
 
-    /// <summary>Whether a job cannot run while these parents do not exist: with <c>any</c> one that is there is enough.</summary>
+    /// <summary>Whether these missing parents prevent the job from running. With <c>any</c>, one existing parent is enough.</summary>
     public static bool Stop(JobDefinition job, ImmutableArray<JobId> lost) =>
         job.Schedule is AfterSchedule after && !lost.IsEmpty && (after.Join == AfterJoin.All || lost.Length == after.Jobs.Length);
 
-    /// <summary>For the answer to a request that saves or shows the job: one warning a parent.</summary>
+    /// <summary>One warning per missing parent, for responses that save or show the job.</summary>
     public static ImmutableArray<string> Warn(ImmutableArray<JobId> lost) => [.. lost.Select(parent => $"after: job '{parent}' does not exist yet")];
 
-    /// <summary>For the answer to a deletion; null: no job runs after it.</summary>
-    /// <param name="followers">As <see cref="JobView.Followers"/> has them before it.</param>
+    /// <summary>The warning for the response to a deletion, or null if the job has no dependent jobs.</summary>
+    /// <param name="followers"><see cref="JobView.Followers"/> from before the deletion.</param>
     public static string? WarnOfDeletion(JobId deleted, ImmutableArray<JobId> followers) => followers switch
     {
         [] => null,

@@ -5,13 +5,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The scheduler's rules for a plain crontab line. Its node plans and runs it; the scheduler's job is a mirror that records what the node
-/// reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so no order reaches an executor.
-/// </summary>
+/// <summary>The scheduler's rules for a per-node crontab line. The node plans and runs it, and the scheduler's job is a mirror that records the node's reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so no order reaches an executor.</summary>
 public static class Mirrors
 {
-    /// <summary>A node has settled a due time by then, unless the line is paused there.</summary>
+    /// <summary>A node settles each due time within this period, unless the line is paused there.</summary>
     private static readonly TimeSpan SettledWithin = 2 * MisfirePolicy.Threshold;
 
     /// <param name="nodeClock">The node's time when it reported.</param>
@@ -44,7 +41,7 @@ public static class Mirrors
 
     public static void Record(Decision decision, SkipRecord skip) => Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
-    /// <summary>Skips for the due times that the results pass over. Later results would otherwise move the cursor beyond them unnoticed.</summary>
+    /// <summary>Creates skips for due times missing from the reported results. Later results would otherwise move the cursor past them silently.</summary>
     public static IEnumerable<SkipRecord> Gaps(JobState job, IEnumerable<SkipRecord> skips, IEnumerable<LocalRun> runs)
     {
         var reported = runs.Select(run => run.Execution).Where(open => open.IsScheduled).Select(open => (After: Planning.Before(open.Due), Through: open.Due))
@@ -69,7 +66,7 @@ public static class Mirrors
         }
     }
 
-    /// <summary>Accounts for old due times that a complete report leaves open.</summary>
+    /// <summary>Skips old due times that are missing from a complete report.</summary>
     public static void SettleUnreported(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
     {
         var through = JobState.WholeSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
@@ -78,7 +75,7 @@ public static class Mirrors
         Skip(decision, job.Cursor, through, reason, decision.Now);
     }
 
-    /// <summary>Whether a manual run is still sent to the node. Nobody expects it to start when the node returns days later.</summary>
+    /// <summary>Whether a manual run should still be sent to the node. It must not start when the node returns days later.</summary>
     public static bool IsRequested(OpenExecution open, DateTimeOffset now) => open.IsByHand && !Misfires.IsMisfire(open.Due, now);
 
     private static void Skip(Decision decision, DateTimeOffset after, DateTimeOffset through, string reason, DateTimeOffset at)
@@ -90,7 +87,7 @@ public static class Mirrors
         });
     }
 
-    // Ends arrive in order, so one before the latest is a repetition. That does not hold after the node's clock was reset.
+    // Results arrive in order, so one older than the latest is a duplicate, unless the node's clock was reset.
     private static bool HasEnded(JobState job, LocalRun run, DateTimeOffset nodeClock) =>
         job.Last.Any(last => last.Execution == run.Execution.Id)
         || (job.Last is [var latest, ..] && run.End?.At < latest.At && latest.At <= nodeClock + MisfirePolicy.Threshold);

@@ -3,17 +3,17 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>What becomes of due times that passed while nobody could act on them: the job's policy, bounded by its window and a maximum.</summary>
+/// <summary>Handles missed due times by the job's misfire policy, limited by its window and a maximum count.</summary>
 public static class Misfires
 {
     public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.Threshold;
 
-    /// <summary>Settles every misfire: afterwards the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. False: not yet, a node is missing.</summary>
+    /// <summary>Settles all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. Returns false if it must wait for a node.</summary>
     internal static bool Settle(Decision decision, string cause) =>
         SettleThrough(
             decision, LastMisfire(decision.Now), cause, unintended: true, due => IsMisfire(decision.Job.Definition.StartOf(due), decision.Now));
 
-    /// <summary>Settles what became due while the job was paused. Nothing of it is merely late: a pause was meant, so the policy alone says what still runs.</summary>
+    /// <summary>Settles the due times of a pause. A pause is intentional, so the misfire policy applies to all of them, even those only slightly late.</summary>
     internal static bool SettlePause(Decision decision, string cause)
     {
         Rollbacks.Settle(decision);
@@ -44,7 +44,7 @@ public static class Misfires
     }
 
     /// <summary>Misfires after <paramref name="after"/> and through <paramref name="last"/> that the policy runs, oldest first.</summary>
-    /// <param name="isMisfire">Those due times that count; null: all. What a calendar excludes never does.</param>
+    /// <param name="isMisfire">Selects the due times that count, or null for all. Due times excluded by a calendar never count.</param>
     public static IReadOnlyList<DateTimeOffset> ToRun(JobDefinition job, DateTimeOffset after, DateTimeOffset last, DateTimeOffset now, Func<DateTimeOffset, bool>? isMisfire = null)
     {
         var windowStart = now - job.Misfire.Window;
@@ -58,7 +58,7 @@ public static class Misfires
         };
     }
 
-    // Due times by now whose jittered start is not long enough ago.
+    // Past due times that are not misfires yet, because jitter delays their start.
     private static IEnumerable<DateTimeOffset> StillInTime(JobState job, DateTimeOffset last, Func<DateTimeOffset, bool> isMisfire)
     {
         if (job.Definition.Jitter == TimeSpan.Zero) return [];
@@ -66,7 +66,7 @@ public static class Misfires
         return DueTimes.Running(job.Definition, Instants.Later(after, job.Cursor), last).Where(due => !isMisfire(due));
     }
 
-    /// <summary>Until when a due time that nobody could act on still runs by itself; later ones are settled together, when it can be seen which they are.</summary>
+    /// <summary>The latest time at which a delayed due time may still start on its own. After that, it is settled together with the other misfires.</summary>
     public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due)
     {
         var start = job.StartOf(due);
@@ -82,7 +82,7 @@ public static class Misfires
         return latest < merelyLate ? merelyLate : latest < inWindow ? latest : inWindow;
     }
 
-    /// <summary>The same for one attempt, whose start may include its node's offset.</summary>
+    /// <summary>The latest start of one attempt, whose start time may include its node's offset.</summary>
     public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due, DateTimeOffset startAt) =>
         job.HasNodeOffsets ? LatestStart(job, due) + (startAt - due) : LatestStart(job, due);
 

@@ -3,15 +3,15 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Checks many jobs against the nodes of one moment, without a pass over all nodes for each job. Not thread-safe.</summary>
-/// <param name="nodes">Empty: they are not known, and nothing is said about them.</param>
+/// <summary>Checks many jobs against one snapshot of the nodes, without scanning all nodes for each job. Not thread-safe.</summary>
+/// <param name="nodes">Empty if the nodes are not known, in which case no problems are reported.</param>
 public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTimeOffset now)
 {
     private readonly Dictionary<string, string?> byTags = [];
 
     private ILookup<string, NodeView> ByName => field ??= nodes.ToLookup(node => node.Name);
 
-    /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null: neither applies.</summary>
+    /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null if neither applies.</summary>
     public JobProblem? ProblemOf(JobView job)
     {
         if (nodes.Count == 0) return null;

@@ -3,17 +3,14 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The variant on most working nodes
-/// wins, and a tie keeps the current one. If the newest won, one stale machine could decide.
-/// </summary>
+/// <summary>Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The variant on the most working nodes wins, and a tie keeps the current one. Choosing the newest would let one stale machine decide.</summary>
 public static class OnceLines
 {
-    /// <param name="current">Null: there is no such job yet.</param>
-    /// <param name="holders">The line as each connected node has it.</param>
+    /// <param name="current">Null if the job does not exist yet.</param>
+    /// <param name="holders">Each connected node's version of the line.</param>
     /// <param name="hasDeclared">Whether the scheduler knows the node's lines.</param>
-    /// <param name="awaitsNodes">The scheduler is new, so a silent node probably still has the line.</param>
-    /// <returns>Null: no node has the line.</returns>
+    /// <param name="awaitsNodes">The scheduler is new, so a node that has not reported probably still has the line.</param>
+    /// <returns>Null if no node has the line.</returns>
     public static JobDefinition? Elect(
         JobDefinition? current, IReadOnlyDictionary<string, JobDefinition> holders,
         Func<string, bool> hasDeclared, Func<string, bool> isWorking, bool awaitsNodes)

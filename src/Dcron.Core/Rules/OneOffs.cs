@@ -7,7 +7,7 @@ namespace Dcron.Core.Rules;
 /// <summary>One-off schedules whose time has passed when they are saved. A job has no due time before it was saved, so they never run.</summary>
 public static class OneOffs
 {
-    /// <param name="stored">The job of this name, before or after the schedule was saved; null: there is none.</param>
+    /// <param name="stored">The stored job with this name, before or after the schedule was saved. Null if there is none.</param>
     public static ImmutableArray<string> Warnings(Schedule schedule, JobView? stored, DateTimeOffset now)
     {
         if (schedule is not OnceSchedule once || once.At > now) return [];

@@ -4,28 +4,25 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Who may run where a job forbids overlap. While all that is open of a job on one node is held by one executor, that executor decides, at
-/// each start time and by itself. Everything else the scheduler decides at the due time, and lets wait what has to.
-/// </summary>
+/// <summary>The rules for jobs that forbid overlap. If one executor holds all open attempts of a single-node job, that executor decides at each start time. Otherwise the scheduler decides at the due time, and queues the executions that must wait.</summary>
 public static class OverlapRules
 {
-    /// <summary>With overlap <c>queue</c>, due times that find this many executions open are skipped.</summary>
+    /// <summary>With overlap <c>queue</c>, a due time is skipped if this many executions are open.</summary>
     public const int MaxQueued = 100;
 
-    /// <summary>Where executions may overlap, due times that find this many waiting, for a slot or a node, are skipped.</summary>
+    /// <summary>With overlap <c>allow</c>, a due time is skipped if this many executions are waiting for a slot or a node.</summary>
     public const int MaxWaiting = 1000;
 
-    /// <summary>Whether executors decide for this job. Where a retry is to go to another node, no single one can.</summary>
-    /// <remarks>An executor would also start the next execution right after the failure that pauses the job.</remarks>
+    /// <summary>Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another node.</summary>
+    /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure that pauses the job.</remarks>
     public static bool AtExecutor(JobDefinition job) =>
         job is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1, PauseAfterFailures: 0 } and not { Retry: { OtherNode: true, Attempts: > 1 } };
 
-    /// <summary>By what policy an executor decides for the attempts of an execution.</summary>
+    /// <summary>The overlap policy that the executor applies to an execution's attempts.</summary>
     public static OverlapPolicy PolicyAtExecutor(JobDefinition job, OpenExecution open) =>
         AtExecutor(job) && !open.Forced ? job.Overlap : OverlapPolicy.Allow;
 
-    /// <summary>Whether the next execution cannot be planned before its due time, since only then it is known whether it may run.</summary>
+    /// <summary>Whether the next execution cannot be planned ahead, because only at its due time is it known whether it may run.</summary>
     internal static bool DecidedWhenDue(JobState job, PlanningContext context)
     {
         // A manual run may yet start a cooldown, and an executor forgets the attempts that have ended.
@@ -36,7 +33,7 @@ public static class OverlapRules
         return Line(job, context) is null || IsFull(job);
     }
 
-    /// <summary>Why a due time that has come is skipped; null: it is not.</summary>
+    /// <summary>Why the overlap policy skips a due time that has arrived, or null if it does not.</summary>
     internal static string? WhySkipped(JobState job) => job switch
     {
         { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",
@@ -45,10 +42,7 @@ public static class OverlapRules
         _ => null,
     };
 
-    /// <summary>
-    /// Why a job's cooldown skips a due time that has come; null: it does not. Due times during a run count too: such a job is meant to be
-    /// due more often than it runs, so they are no overlaps to report.
-    /// </summary>
+    /// <summary>Why the job's cooldown skips a due time that has arrived, or null if it does not. Due times during a run count too: such a job is meant to be due more often than it runs, so they are not reported as overlaps.</summary>
     internal static string? WhyCoolingDown(JobState job, DateTimeOffset due) => job switch
     {
         _ when job.Definition.Cooldown == TimeSpan.Zero => null,
@@ -65,7 +59,7 @@ public static class OverlapRules
         _ => false,
     };
 
-    /// <summary>Nodes for a new execution: as many as the target says or as there are; null: it has to wait for its turn.</summary>
+    /// <summary>Chooses up to the target's number of nodes for a new execution. Null if it must wait for an earlier execution.</summary>
     internal static IReadOnlyList<NodeInfo>? Choose(JobState job, PlanningContext context, ExecutionId id, bool forced)
     {
         if (!forced && FailureGuard.Awaited(job, waiting: null) is not null) return null;
@@ -74,11 +68,11 @@ public static class OverlapRules
         return forced ? Placement.Choose(job, context, id) : null;
     }
 
-    /// <summary>Where an attempt of an execution that exists may go now.</summary>
+    /// <summary>Where an attempt of an existing execution may be placed now.</summary>
     internal static Place PlaceOf(JobState job, PlanningContext context, OpenExecution open, AttemptId attempt)
     {
         if (job.Definition.Overlap == OverlapPolicy.Allow) return new Place(null, FailureGuard.Awaited(job, open));
-        // Who waits in line on a node would hold a slot for nothing.
+        // An attempt queued on an executor would hold a concurrency slot without running.
         var atExecutor = AtExecutor(job.Definition) && !context.Slots.IsLimited(job.Definition);
         var live = Live(job, attempt, open, others: !atExecutor);
         if (live is { } first)
@@ -87,12 +81,12 @@ public static class OverlapRules
             return open.Forced ? Place.Anywhere : new Place(null, first);
         }
 
-        // Where executors do not decide, only the one that was due first goes on.
+        // If the scheduler enforces overlap, only the earliest execution proceeds.
         if (atExecutor || open.Forced) return Place.Anywhere;
         return EarlierUnplaced(job, open) is { } earlier ? new Place(null, earlier) : Place.Anywhere;
     }
 
-    /// <summary>For people: why an attempt that is not over has not started though its time has come; null where it has nothing to do with overlap.</summary>
+    /// <summary>Explains why an overdue attempt has not started. Null if the cause is unrelated to overlap.</summary>
     public static string? WhyItWaits(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
     {
         if (open.Forced || attempt.IsOver) return null;
@@ -103,7 +97,7 @@ public static class OverlapRules
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
 
-    /// <summary>The node that holds everything that is open, where there is exactly one and it can take more.</summary>
+    /// <summary>The node that holds all open attempts, if there is exactly one and it is still eligible.</summary>
     private static NodeInfo? Line(JobState job, PlanningContext context, AttemptId? besides = null)
     {
         if (!AtExecutor(job.Definition)) return null;
@@ -115,7 +109,7 @@ public static class OverlapRules
                 if (attempt.Id == besides || attempt.IsOver) continue;
                 if (attempt.Phase == AttemptPhase.Unplaced)
                 {
-                    // What is placed now goes in the order of the due times; what is new does not get ahead.
+                    // Unplaced attempts are placed in due time order, and a new execution must not overtake them.
                     if (besides is null) return null;
                     continue;
                 }
@@ -128,7 +122,7 @@ public static class OverlapRules
         return EligibleNode(job.Definition, context, on);
     }
 
-    /// <summary>The node of a process, if it can take work of the job.</summary>
+    /// <summary>The node of a process, if it is eligible for the job.</summary>
     internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
         on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.Demand, node) ? node : null;
 
@@ -151,12 +145,12 @@ public static class OverlapRules
         return null;
     }
 
-    /// <summary>The order of their turns: by due time, and within a second as they came.</summary>
+    /// <summary>The queue order: by due time, then by suffix.</summary>
     internal static bool IsBefore(OpenExecution a, OpenExecution b) =>
         a.Due != b.Due ? a.Due < b.Due : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix) < 0;
 
-    /// <param name="Only">Nowhere but here; null: wherever the target says, unless it waits.</param>
-    /// <param name="WaitsFor">It has to wait, for this one; null: it need not.</param>
+    /// <param name="Only">The only allowed node, or null if any matching node is allowed.</param>
+    /// <param name="WaitsFor">The execution that the attempt must wait for, or null.</param>
     internal readonly record struct Place(NodeInfo? Only, OpenExecution? WaitsFor)
     {
         public static readonly Place Anywhere = new(null, null);

@@ -7,8 +7,8 @@ namespace Dcron.Core.Rules;
 /// <summary>Finds the pauses that keep a dependent job from being triggered.</summary>
 public static class PausedUpstream
 {
-    /// <param name="find">Null: the job is not visible, and is assumed to run.</param>
-    /// <returns>Empty: scheduled runs still reach the job.</returns>
+    /// <param name="find">Returns null for a job that is not visible, which is assumed not to be paused.</param>
+    /// <returns>The paused upstream jobs. Empty if scheduled runs still reach the job.</returns>
     public static ImmutableArray<JobId> Of(JobView job, Func<JobId, JobView?> find)
     {
         Dictionary<JobId, ImmutableArray<JobId>> known = [];

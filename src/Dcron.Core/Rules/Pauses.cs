@@ -4,10 +4,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules for pauses: a job's own, and those that hold every job with a label or all jobs. A job has one pause at a time; its own goes
-/// before a rule's, and when one ends the job goes on only if no other holds it.
-/// </summary>
+/// <summary>The rules for a job's own pause and for pause rules, which cover a label or all jobs. A job has one pause at a time, and its own takes precedence. When a pause ends, the job resumes only if no other applies.</summary>
 public static class Pauses
 {
     internal static Decision Pause(Decision decision, JobCommand.Pause command)
@@ -26,7 +23,7 @@ public static class Pauses
         return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged; null: it applies.</summary>
+    /// <summary>Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged, or null if it replaces it.</summary>
     public static string? WhyKept(Pause? present, DateTimeOffset? until)
     {
         if (present?.Outlasts(until) != true) return null;
@@ -34,8 +31,8 @@ public static class Pauses
         return $"it is already paused {end}{(present.Reason.Length > 0 ? $" ({present.Reason})" : "")}";
     }
 
-    /// <summary>Pauses a job that is put, unless it is paused already.</summary>
-    /// <param name="asked">Null: nobody asked for it.</param>
+    /// <summary>Pauses a job that is being saved, unless it is already paused.</summary>
+    /// <param name="asked">The requested pause, or null.</param>
     internal static void Begin(Decision decision, Pause? asked)
     {
         if (asked is null || asked.Until <= decision.Now || decision.State is not { Deleted: false, Pause: null } job) return;
@@ -58,7 +55,7 @@ public static class Pauses
         return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>Brings a job in line with the rules, after they or the job have changed.</summary>
+    /// <summary>Applies the pause rules to a job, after the rules or the job have changed.</summary>
     public static void Follow(Decision decision)
     {
         if (decision.State is not { Deleted: false } job) return;
@@ -75,7 +72,7 @@ public static class Pauses
         }
     }
 
-    /// <summary>Ends a job's own pause that was to last until now. A rule's end is the business of whoever keeps the rules.</summary>
+    /// <summary>Ends a job's own pause if it has expired. Pause rules are expired by their owner, not here.</summary>
     internal static void EndIfOver(Decision decision)
     {
         if (decision.Job.Pause is not { Rule: null, Until: { } until } || decision.Now < until) return;
@@ -88,7 +85,7 @@ public static class Pauses
 
     private static void Stop(Decision decision, JobEvent.Paused paused)
     {
-        // What is due by now is not stopped by a pause that comes after it.
+        // A pause does not stop executions that were already due.
         if (decision.Job.Pause is null) Planning.PlanOnlyDue(decision);
         // That planning may have made a guard pause the job, and a rule must not replace the job's own pause.
         if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null })) Hold(decision, paused);
@@ -107,7 +104,7 @@ public static class Pauses
         var cause = $"the job was paused from {Instants.Text(job.Pause!.At)}";
         var policy = skipsMissed ? job.Definition.Misfire with { Policy = CatchUp.Skip } : job.Definition.Misfire;
         Joins.SettlePause(decision, policy, cause);
-        // While a revocation is pending, planning waits. It would then apply the job's own policy.
+        // Skip now, because a pending revocation defers planning, which would then apply the job's own misfire policy.
         if (skipsMissed) Misfires.SkipPause(decision, Misfires.Reason(policy, cause));
         if (decision.Job.Revoking || Misfires.SettlePause(decision, cause)) Planning.Plan(decision, cause);
     }

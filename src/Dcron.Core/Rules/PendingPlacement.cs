@@ -6,20 +6,20 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Attempts that no node has: they wait for their turn, for a slot under a limit, and for an eligible node, in this order.</summary>
+/// <summary>The rules for unplaced attempts. They wait for earlier executions, then for a concurrency slot, then for an eligible node.</summary>
 public static class PendingPlacement
 {
-    /// <summary>The place of an execution that has none yet.</summary>
+    /// <summary>The placeholder node of an execution that has not been placed yet.</summary>
     internal static readonly NodeInfo Nowhere = new("", default, ImmutableSortedDictionary<string, string>.Empty);
 
-    /// <summary>It has had no node yet.</summary>
+    /// <summary>Whether the attempt has never had a node.</summary>
     internal static bool IsNowhere(AttemptId id) => id.Node == Nowhere.Name;
 
     /// <summary>Opens an execution that is to start at <paramref name="startAt"/> and has no node yet.</summary>
     internal static void Plan(Decision decision, ExecutionId id, Trigger trigger, DateTimeOffset startAt) =>
         Plan(decision, Planning.Planned(decision.Job, decision.Now, id, trigger, [Nowhere], startAt));
 
-    /// <param name="planned">With one attempt, <see cref="Nowhere"/>.</param>
+    /// <param name="planned">Must have one attempt, on <see cref="Nowhere"/>.</param>
     internal static void Plan(Decision decision, JobEvent.ExecutionPlanned planned)
     {
         decision.Emit(planned);
@@ -34,14 +34,14 @@ public static class PendingPlacement
         {
             foreach (var attempt in open.Attempts)
             {
-                // The placing of another one may have ended this one.
+                // Placing another attempt may have ended this one.
                 if (attempt.Phase == AttemptPhase.Unplaced && StillWaits(decision, seen, open, attempt) is { } still) Consider(decision, still, attempt);
                 if (decision.State is null) return;
             }
         }
     }
 
-    // Mostly nothing has changed, and a thousand may wait: each is looked for only where something has.
+    // A thousand attempts may be waiting, so search the state only if it has changed, which is rare.
     private static OpenExecution? StillWaits(Decision decision, JobState seen, OpenExecution open, OpenAttempt attempt) =>
         ReferenceEquals(decision.State, seen) ? open
         : decision.State?.Find(open.Id) is { } now && now.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? now
@@ -68,7 +68,7 @@ public static class PendingPlacement
         }
     }
 
-    // Its time has come and it is not its turn. A retry belongs to what has started, and waits whatever the policy is.
+    // Handles a due attempt that an earlier execution blocks. A retry belongs to a started execution, so it waits under any policy.
     private static void SettleTurn(Decision decision, OpenExecution open, OpenAttempt attempt, OpenExecution before)
     {
         if (attempt.Id.Number > 1 || attempt.StartAt > decision.Now) return;
@@ -87,13 +87,13 @@ public static class PendingPlacement
     private static bool IsGraceOver(JobState job, PlanningContext context, OpenAttempt attempt) =>
         context.Now >= WaitsForNodeSince(job, context, attempt) + Grace(job, context);
 
-    // What has waited for its turn or for a slot waits for a node only since then.
+    // The wait for a node begins only after the waits for earlier executions and for a slot.
     private static DateTimeOffset WaitsForNodeSince(JobState job, PlanningContext context, OpenAttempt attempt) =>
         context.WithoutNodeSince(job.Definition.Demand, TurnAt(job.Definition, job.Last, context.Slots.AskedAt(attempt.Id), attempt.StartAt) ?? attempt.StartAt);
 
-    /// <summary>When an attempt that was to start by now got its turn, or last waited only for a slot; null: it had to wait for neither.</summary>
-    /// <param name="last">How the latest executions of the job ended.</param>
-    /// <param name="asked">When it last asked for a slot; null: it has not.</param>
+    /// <summary>When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it waited for neither.</summary>
+    /// <param name="last">The outcomes of the job's latest executions.</param>
+    /// <param name="asked">When the attempt last requested a slot, or null if it never did.</param>
     public static DateTimeOffset? TurnAt(JobDefinition job, ImmutableArray<LastOutcome> last, DateTimeOffset? asked, DateTimeOffset startAt)
     {
         var neverWaits = job is { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 };
@@ -102,16 +102,16 @@ public static class PendingPlacement
         return turn > startAt ? turn : null;
     }
 
-    /// <summary>Whether an attempt that waits for a node must wait for a slot first. Its grace for a node does not run meanwhile.</summary>
+    /// <summary>Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse meanwhile.</summary>
     private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
         context.Slots.IsLimited(job.Definition) && !context.Slots.IsGranted(attempt.Id) && Weight(job, context, open, attempt) > 0;
 
-    /// <summary>What an attempt without a node waits for, for people.</summary>
+    /// <summary>Explains what an unplaced attempt is waiting for.</summary>
     public static string Why(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => WaitsForSlot(job, context, open, attempt)
         ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
         : "waiting for a node: " + Targeting.WhyNone(job.Definition.Demand, context.Nodes);
 
-    /// <summary>How many attempts it becomes when it is placed; 0: no node is eligible.</summary>
+    /// <summary>The number of attempts that placing it would create, or 0 if no node is eligible.</summary>
     internal static int Weight(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => Nodes(job, context, open, attempt).Count;
 
     private static IReadOnlyList<NodeInfo> Nodes(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
@@ -122,7 +122,7 @@ public static class PendingPlacement
     /// <summary>How long an execution of the job waits for a node.</summary>
     internal static TimeSpan Grace(JobState job, PlanningContext context) => job.Definition.Target.Wait ?? context.NoNodeGrace;
 
-    /// <summary>Gives an attempt that waits its node, and, where it is the first of an execution for several, each of them one; false: none is eligible.</summary>
+    /// <summary>Assigns a node to an unplaced attempt. The first placement of a multi-node execution adds an attempt per node. Returns false if no node is eligible.</summary>
     private static bool Place(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;

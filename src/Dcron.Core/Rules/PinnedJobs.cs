@@ -6,7 +6,7 @@ namespace Dcron.Core.Rules;
 /// <summary>Jobs that no other node could take over.</summary>
 public static class PinnedJobs
 {
-    /// <summary>Those that of all working nodes only this one can run, by name.</summary>
+    /// <summary>The jobs that no other working node can run, sorted by name.</summary>
     public static IReadOnlyList<JobId> To(NodeView node, IEnumerable<NodeView> members, IEnumerable<JobView> jobs)
     {
         var others = members.Where(m => m.Name != node.Name && m is { Status: "up", Drain: null } && m.Roles.Contains(NodeRoles.Executor)).ToList();
@@ -15,7 +15,7 @@ public static class PinnedJobs
         static bool Fits(Target target, NodeView member) => Targeting.Matches(target, member.Name, member.Tags);
     }
 
-    /// <summary>What it means for them that the node is taken out of work; null: there are none.</summary>
+    /// <summary>The warning for draining the node, or null if no jobs are pinned to it.</summary>
     public static string? Warn(string node, IReadOnlyList<string> tied) =>
         tied.Count == 0 ? null : $"No other node can run {NameList.Some(tied)}: {(tied.Count == 1 ? "it" : "they")} will not run until {node} is undrained.";
 }

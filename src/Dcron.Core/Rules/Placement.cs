@@ -3,15 +3,15 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Chooses the nodes of a job's executions, as its target says. Pure: how busy the nodes are is part of what is given.</summary>
+/// <summary>Chooses the nodes of a job's executions according to its target. It is deterministic, because the nodes' load is an input.</summary>
 public static class Placement
 {
-    /// <summary>For a node that has not said how many attempts it runs at once.</summary>
+    /// <summary>Assumed for a node that has not reported its capacity.</summary>
     private const int UsualCapacity = 200;
 
     private const int LookedAt = 64;
 
-    /// <summary>As many eligible nodes as the target asks for, or as there are; empty when none is.</summary>
+    /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
     public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
     {
         var target = job.Definition.Demand;
@@ -45,7 +45,7 @@ public static class Placement
         return Load(job, b) < Load(job, a) ? b : a;
     }
 
-    // The place of the first node behind the last one in order of name, in which they come; the first of all when there is none.
+    // The index of the first node whose name sorts after the last used one, wrapping around to 0. The nodes are sorted by name.
     private static int After(string last, IReadOnlyList<NodeInfo> nodes)
     {
         var (low, high) = (0, nodes.Count);
@@ -59,14 +59,14 @@ public static class Placement
         return low % nodes.Count;
     }
 
-    // Of very many only some are looked at, from where the hash says.
+    // With many nodes, only a sample is compared, starting at a position chosen by the hash.
     private static IReadOnlyList<NodeInfo> LeastBusy(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, int wanted)
     {
         var drawn = Targeting.From(nodes, (int)(Targeting.HashOf(execution) % (ulong)nodes.Count), Math.Min(nodes.Count, Math.Max(LookedAt, 2 * wanted)));
         return [.. drawn.OrderBy(n => Load(job, n)).ThenBy(n => StableHash.Of($"{execution} {n.Name}")).Take(wanted)];
     }
 
-    // What this job has open counts at once, before its node has reported it: so what one decision plans spreads, too.
+    // The job's own open attempts count before their node reports them, so that attempts planned in one decision are spread too.
     private static double Load(JobState job, NodeInfo node)
     {
         var own = 0;

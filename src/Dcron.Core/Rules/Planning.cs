@@ -13,11 +13,11 @@ public static class Planning
 {
     public const string Unavailable = "no scheduler or no store was there to start it";
 
-    /// <summary>Plans all that is due by the horizon.</summary>
-    /// <param name="cause">Why due times may be late, for the reason of a skip.</param>
+    /// <summary>Plans all due times up to the horizon.</summary>
+    /// <param name="cause">Why due times may be late, for the skip reason.</param>
     public static void Plan(Decision decision, string cause = Unavailable) => PlanThrough(decision, decision.Context.Horizon, cause);
 
-    /// <summary>Plans what is due by now and arms nothing ahead of its time: what is due later belongs to what the job is about to become.</summary>
+    /// <summary>Plans only past due times and arms nothing ahead, because later ones are subject to the change being applied.</summary>
     internal static void PlanOnlyDue(Decision decision) => PlanThrough(decision, decision.Now, Unavailable);
 
     private static void PlanThrough(Decision decision, DateTimeOffset horizon, string cause)
@@ -54,8 +54,8 @@ public static class Planning
         Backfills.Plan(decision);
     }
 
-    /// <summary>When <see cref="Plan"/> has something to do for this job; null: not before something else happens to it.</summary>
-    /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, which costs the most of this and which the caller has.</param>
+    /// <summary>When <see cref="Plan"/> next has work for this job. Null if it has none until the job's state changes.</summary>
+    /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, passed in because it is expensive to compute and the caller has it.</param>
     public static DateTimeOffset? WakeAt(JobState job, DateTimeOffset? nextDue, PlanningContext context)
     {
         if (job.Revoking) return null;
@@ -66,11 +66,11 @@ public static class Planning
         var isDecidedWhenDue = OverlapRules.DecidedWhenDue(job, context)
             || context.Slots.IsLimited(job.Definition) || job.Definition.WhyExcluded(due) is not null;
         var wake = isDecidedWhenDue ? due : due - context.ArmAhead;
-        // What is overdue and still not planned waits for a node.
+        // An overdue due time that is still unplanned is waiting for a node.
         return wake > context.Now ? Instants.Earliest(waits, wake) : again;
     }
 
-    // When to look again for a place for what has none. Under a limit there is none before its start, which jitter may put far off.
+    // When to retry placing unplaced attempts. Under a concurrency limit, none is placed before its start time, which jitter may delay.
     private static DateTimeOffset? PlaceAt(JobState job, PlanningContext context, DateTimeOffset again)
     {
         if (!job.HasAttempt(AttemptPhase.Unplaced)) return null;
@@ -79,7 +79,7 @@ public static class Planning
         return Instants.Later(start, again);
     }
 
-    /// <summary>Plans one execution at <paramref name="due"/>, or skips it; false: not yet, a later call will.</summary>
+    /// <summary>Plans or skips one execution at <paramref name="due"/>. Returns false if that must wait for a later call.</summary>
     internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
@@ -91,7 +91,7 @@ public static class Planning
         if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap) return SkipOne(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
-        // Those after it may start before it, by their jitter: it must not keep them from being looked at.
+        // Jitter may start later due times before this one, so it must not block their planning.
         if (decision.Context.Slots.IsLimited(job.Definition)) return PlanWithoutNode(decision, id, trigger);
         if (OverlapRules.Choose(job, decision.Context, id, forced: false) is not { } nodes)
         {
@@ -106,7 +106,7 @@ public static class Planning
             return true;
         }
 
-        // A job's own wait may be longer than what counts as late, and the due times after this one must not wait behind it.
+        // The job's own wait may exceed the misfire threshold, and must not delay later due times.
         if (job.Definition.Target.Wait > TimeSpan.Zero) return PlanWithoutNode(decision, id, trigger);
         if (MayFindNode(decision, due, trigger)) return false;
         return SkipOne(decision, due, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
@@ -118,7 +118,7 @@ public static class Planning
         return true;
     }
 
-    // Before the misfire policy: what an outage passed over during a cooldown would not have run anyway.
+    // Checked before the misfire policy, because due times missed during a cooldown would not have run anyway.
     private static bool SkipCooldown(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now || decision.Job is not { Open.IsEmpty: true, CooldownUntil: { } until } job) return false;
@@ -127,7 +127,7 @@ public static class Planning
         return true;
     }
 
-    // It waits for its node, or for a slot, as an execution.
+    // Opens an execution that then waits for a node or a slot.
     private static bool PlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
     {
         if (id.Due > decision.Now) return false;
@@ -135,7 +135,7 @@ public static class Planning
         return true;
     }
 
-    // A catch-up is late already: it waits for a node no longer than a scheduler needs to hear of one.
+    // A catch-up is already late, so it waits only as long as nodes need to report to a new scheduler.
     private static bool MayFindNode(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
@@ -143,7 +143,7 @@ public static class Planning
         return decision.Now < decision.Context.WithoutNodeSince(job.Definition.Demand, wantedFrom) + PendingPlacement.Grace(job, decision.Context);
     }
 
-    // Not ahead of its time: until then the calendar, the schedule or a pause may change, and a due time is settled once.
+    // Never skip ahead of time: the calendar, schedule or pause may still change, and a due time is settled only once.
     private static bool SkipExcluded(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now) return false;
@@ -152,13 +152,13 @@ public static class Planning
         return true;
     }
 
-    /// <summary>Skips every due time through <paramref name="through"/> that has no execution; what a calendar excludes, with its reason.</summary>
-    /// <param name="unintended">As in <see cref="JobEvent.DueTimesSkipped.Unintended"/>, of all that no calendar excludes.</param>
+    /// <summary>Skips every due time through <paramref name="through"/> that has no execution. Calendar exclusions get their own reason.</summary>
+    /// <param name="unintended">See <see cref="JobEvent.DueTimesSkipped.Unintended"/>. It does not apply to calendar exclusions.</param>
     internal static void SkipThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
     {
         while (decision.Job.NextUnsettled is { } next && next <= through)
         {
-            // A skip says something of every due time in its range, so it must not reach over one that has an execution.
+            // A skip covers every due time in its range, so the range must not include one that has an execution.
             var job = decision.Job;
             var after = job.Taken.Where(t => t < next).Append(job.Cursor).Max();
             var upTo = job.Taken.Where(t => t > next).Select(Before).Append(through).Min();
@@ -167,7 +167,7 @@ public static class Planning
         }
     }
 
-    // What comes after the job is told of the latest due times only: an outage or a pause may have passed over a million.
+    // Dependent jobs are notified of only the latest due times, because an outage or a pause may have skipped a million.
     private static JobEvent.DueTimesSkipped Skipped(
         JobState job, PlanningContext context, DateTimeOffset after, DateTimeOffset through, string reason, bool unintended)
     {
@@ -177,7 +177,7 @@ public static class Planning
             : skipped;
     }
 
-    /// <summary>Of due times that are skipped together, those that come after the job hear of at most this many.</summary>
+    /// <summary>The maximum number of due times per skip that are reported to dependent jobs.</summary>
     public const int MaxTold = 20;
 
     internal static JobEvent.ExecutionPlanned Planned(
