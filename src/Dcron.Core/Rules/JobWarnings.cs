@@ -46,6 +46,9 @@ public static class JobWarnings
         return $"no node can run it now: {NameList.Some([.. fitting.Select(n => $"{n.Name} {WhyIdle(n)}")])}";
     }
 
-    private static string? WhyIdle(NodeView node) =>
-        node.Drain is not null ? "is drained" : node.Status is "up" or "joining" ? null : $"is {node.Status}";
+    private static string? WhyIdle(NodeView node)
+    {
+        if (node.Drain is not null) return "is drained";
+        return node.Status is "up" or "joining" ? null : $"is {node.Status}";
+    }
 }

@@ -42,10 +42,12 @@ public static class PendingPlacement
     }
 
     // A thousand attempts may be waiting, so search the state only if it has changed, which is rare.
-    private static OpenExecution? StillWaits(Decision decision, JobState seen, OpenExecution open, OpenAttempt attempt) =>
-        ReferenceEquals(decision.State, seen) ? open
-        : decision.State?.Find(open.Id) is { } now && now.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? now
-        : null;
+    private static OpenExecution? StillWaits(Decision decision, JobState seen, OpenExecution open, OpenAttempt attempt)
+    {
+        if (ReferenceEquals(decision.State, seen)) return open;
+        if (decision.State?.Find(open.Id) is not { } current) return null;
+        return current.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? current : null;
+    }
 
     private static void Consider(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
@@ -114,10 +116,13 @@ public static class PendingPlacement
     /// <summary>The number of attempts that placing it would create, or 0 if no node is eligible.</summary>
     internal static int Weight(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => Nodes(job, context, open, attempt).Count;
 
-    private static IReadOnlyList<NodeInfo> Nodes(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
-        IsNowhere(attempt.Id) && open.Attempts.Length == 1 ? Placement.Choose(job, context, open.Id)
-        : Placement.ChooseOther(job, context, open.Id, Results.Taken(open, attempt.Id)) is { } other ? [other]
-        : [];
+    private static IReadOnlyList<NodeInfo> Nodes(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
+    {
+        var isFirstPlacement = IsNowhere(attempt.Id) && open.Attempts.Length == 1;
+        if (isFirstPlacement) return Placement.Choose(job, context, open.Id);
+        if (Placement.ChooseOther(job, context, open.Id, Results.Taken(open, attempt.Id)) is { } other) return [other];
+        return [];
+    }
 
     /// <summary>How long an execution of the job waits for a node.</summary>
     internal static TimeSpan Grace(JobState job, PlanningContext context) => job.Definition.Target.Wait ?? context.NoNodeGrace;
