@@ -5,16 +5,13 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>
-/// The way to the audit's store for api nodes, which have no access to it: one on every scheduler node, started with the node at /user/audit.
-/// It holds nothing: what it has not answered when it dies is sent again. It leaves the store alone until it is asked.
-/// </summary>
-/// <param name="maxAge">Zero: nothing is removed.</param>
+/// <summary>Gives API nodes access to the audit store. It runs on every scheduler node at /user/audit, and does not touch the store until the first request. It is stateless: after a crash, callers resend unanswered requests.</summary>
+/// <param name="maxAge">The retention period, or zero to keep entries forever.</param>
 public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider clock) : UntypedActor
 {
     public const string Name = "audit";
 
-    // A search that finds little ends its page after so many, and so in time.
+    // Limits the entries scanned per page, so that a search with few matches still returns in time.
     private const int Step = 200, MaxSteps = 25;
 
     private static readonly TimeSpan TrimEvery = TimeSpan.FromHours(1);

@@ -4,7 +4,7 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>Asks the audit of whichever scheduler node answers. What is to be written while a write is under way goes together in the next.</summary>
+/// <summary>Sends audit requests to the first scheduler node that responds. Entries that arrive during a write are batched into the next.</summary>
 public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan timeout)
 {
     private const int MaxBatch = 200;
@@ -14,8 +14,8 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     private Task written = Task.CompletedTask;
     private volatile ICanTell? answeredLast;
 
-    /// <summary>Completes when it is durable.</summary>
-    /// <exception cref="SchedulerUnavailableException">It may or may not have been written.</exception>
+    /// <summary>Completes when the entry is durable.</summary>
+    /// <exception cref="SchedulerUnavailableException">The entry may or may not have been written.</exception>
     public Task WriteAsync(AuditEntry entry)
     {
         lock (gate)

@@ -5,10 +5,7 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>
-/// <see cref="IAudit"/> of one node. Outcomes and notes that cannot be written are kept and tried again; what cannot be kept either goes into
-/// the node's log.
-/// </summary>
+/// <summary>A node's <see cref="IAudit"/>. Outcomes and events that cannot be written are buffered and retried. If the buffer is full, they go to the node's log.</summary>
 public sealed class AuditLog : IAudit, IDisposable
 {
     public static readonly TimeSpan RepeatEvery = TimeSpan.FromSeconds(5);
@@ -78,7 +75,7 @@ public sealed class AuditLog : IAudit, IDisposable
         return new Page<AuditEntry>(answer.Entries, answer.Next);
     }
 
-    /// <summary>The node stops: one last try.</summary>
+    /// <summary>Retries pending entries once at shutdown, and logs those that remain.</summary>
     public async Task CloseAsync(TimeSpan within)
     {
         await RepeatAsync().WaitAsync(within, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -111,12 +108,12 @@ public sealed class AuditLog : IAudit, IDisposable
         }
         catch (SchedulerUnavailableException)
         {
-            return; // it stays owed
+            return; // The entry stays buffered for the next retry.
         }
 
         lock (gate)
         {
-            // Its count may have grown meanwhile.
+            // The buffered entry may have been replaced by one with a higher count.
             if (ReferenceEquals(owed.GetValueOrDefault(entry.Id), entry)) owed.Remove(entry.Id);
         }
     }

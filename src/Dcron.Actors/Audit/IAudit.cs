@@ -2,21 +2,21 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>The audit as a node that faces people writes and reads it. It checks no rights.</summary>
+/// <summary>Writes and reads the audit log on an API node. It performs no authorization.</summary>
 public interface IAudit
 {
-    /// <summary>False: this node records nothing.</summary>
+    /// <summary>False if this node has auditing disabled.</summary>
     bool IsOn { get; }
 
-    /// <summary>Makes durable what is asked for, then does it, then records how it ended. So nothing is changed that the audit does not know of.</summary>
-    /// <param name="ended">Gives the entry its outcome.</param>
-    /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException">It could not be recorded, and was not done.</exception>
+    /// <summary>Durably records the request, performs the change, then records its outcome, so that no change goes unaudited.</summary>
+    /// <param name="ended">Adds the outcome to the entry.</param>
+    /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException">The request could not be recorded, so the change was not made.</exception>
     Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel);
 
-    /// <summary>Records, without waiting, what has its outcome and changed nothing: a refusal, a sign-in. Many of them are counted.</summary>
+    /// <summary>Records an event that changes nothing, such as a refusal or a sign-in, without waiting. Repeated events are aggregated into a count.</summary>
     void Note(AuditEntry entry);
 
-    /// <summary>Newest first. A page may be shorter than asked for: only one without a next is the last.</summary>
+    /// <summary>Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next cursor.</summary>
     /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException"/>
     Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel);
 }

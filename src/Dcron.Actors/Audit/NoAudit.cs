@@ -2,7 +2,7 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>Of a node that keeps none. It sends nothing, so that it can be in one cluster with releases that know no audit.</summary>
+/// <summary>Used when auditing is disabled. It sends no messages, so the node can share a cluster with releases that have no audit log.</summary>
 public sealed class NoAudit : IAudit
 {
     public bool IsOn => false;

@@ -7,10 +7,10 @@ using Dcron.Core.Backups;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>A backup as it is kept: one JSON object, whatever the store. Its pages stay compressed until they are needed.</summary>
-/// <param name="Release">Of the node that made it.</param>
-/// <param name="Contents">For people; a restore counts anew.</param>
-/// <param name="Sha256">Of release, time and pages.</param>
+/// <summary>The backup file format: one JSON object, independent of the store. Pages stay compressed until they are needed.</summary>
+/// <param name="Release">The release of the node that created the backup.</param>
+/// <param name="Contents">Informational only. A restore recounts the contents.</param>
+/// <param name="Sha256">The checksum of the release, time and pages.</param>
 public sealed record BackupFile(
     int DcronBackup, Version Release, DateTimeOffset CreatedAt, BackupContents Contents, string Sha256, IReadOnlyList<ReadOnlyMemory<byte>> Pages)
 {
@@ -36,7 +36,7 @@ public sealed record BackupFile(
         return file with { Sha256 = file.Checksum() };
     }
 
-    /// <exception cref="InvalidDataException">It is no backup, cut off, damaged, or of a newer release; the message says which.</exception>
+    /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer release.</exception>
     public static BackupFile Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new BackupFileReader(MaxPagesBytes);
@@ -58,7 +58,7 @@ public sealed record BackupFile(
     {
         try
         {
-            // Also in the same format: fields of a job that this release does not know would be dropped without a word.
+            // Reject a newer release even in the same format, because unknown job fields would be dropped silently.
             if (JsonSerializer.Deserialize<Head>(bytes, Json) is { } head && (head.DcronBackup > Format || head.Release > ThisRelease))
                 throw new InvalidDataException(
                     $"The backup was created by a newer Dcron ({head.Release}); this node runs {ThisRelease}. Upgrade the cluster first.");
@@ -78,7 +78,7 @@ public sealed record BackupFile(
         return bytes.ToArray();
     }
 
-    /// <exception cref="InvalidDataException">A page holds something that this node cannot read.</exception>
+    /// <exception cref="InvalidDataException">A page contains data that this node cannot read.</exception>
     internal IEnumerable<BackupPage> ReadPages()
     {
         var plain = GC.AllocateUninitializedArray<byte>(MaxPageBytes);
@@ -110,6 +110,6 @@ public sealed record BackupFile(
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
-    /// <summary>What every later format has, too.</summary>
+    /// <summary>The fields that every future format must keep.</summary>
     private sealed record Head(int DcronBackup, Version Release);
 }

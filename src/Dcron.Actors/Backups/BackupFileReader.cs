@@ -4,14 +4,11 @@ using System.Text.Json;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>
-/// Reads a backup file as it arrives. It keeps the decoded pages and the rest of the JSON object, and refuses input that is no backup after
-/// a bounded number of bytes.
-/// </summary>
+/// <summary>Parses a backup file incrementally, keeping the decoded pages and the rest of the JSON object. It rejects other input after a bounded number of bytes.</summary>
 /// <param name="maxPagesBytes">The memory that all pages together may take.</param>
 internal sealed class BackupFileReader(long maxPagesBytes)
 {
-    /// <summary>All text but the pages that are complete: the other members, white space, and the page that is still arriving.</summary>
+    /// <summary>The limit on all text except complete pages: other members, white space, and a partly received page.</summary>
     private const int MaxOtherBytes = 32 << 20;
 
     private const int ChunkBytes = 64 << 10;
@@ -27,7 +24,7 @@ internal sealed class BackupFileReader(long maxPagesBytes)
     private long received, pagesText, pagesBytes;
     private bool hasBegun, isPagesMember, isComplete;
 
-    /// <exception cref="InvalidDataException">What has arrived cannot be the beginning of a backup.</exception>
+    /// <exception cref="InvalidDataException">The bytes so far cannot be the beginning of a backup.</exception>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -42,7 +39,7 @@ internal sealed class BackupFileReader(long maxPagesBytes)
         }
     }
 
-    /// <exception cref="InvalidDataException">It is no backup, cut off, damaged, or of a newer release; the message says which.</exception>
+    /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer release.</exception>
     public BackupFile Finish()
     {
         Parse();
@@ -109,7 +106,7 @@ internal sealed class BackupFileReader(long maxPagesBytes)
         }
         catch (InvalidOperationException)
         {
-            return null; // another kind of token, or an escape that is not Unicode
+            return null; // Not a string token, or an escape that is not valid Unicode.
         }
     }
 }

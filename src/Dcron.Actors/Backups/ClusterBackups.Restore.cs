@@ -11,8 +11,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Backups;
 
-// A restore is many writes. From before the first until after the last a pause of all jobs names the backup: nothing runs of a half-made
-// cluster, everybody sees why, and the same restore, and no other, may go on from there.
+// A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in a partly restored cluster, users see why, and only the same restore can resume.
 public sealed partial class ClusterBackups
 {
     private const string Unfinished = "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
@@ -58,7 +57,7 @@ public sealed partial class ClusterBackups
 
     private bool Holds(PauseRule pause) => !(pause.Until <= clock.Now());
 
-    /// <returns>True: it is not empty, since this restore has begun earlier.</returns>
+    /// <returns>True if this resumes an interrupted restore, or false if the cluster is empty.</returns>
     private async Task<bool> CheckEmptyAsync(string mark, CancellationToken cancel)
     {
         var pauses = await PausesAsync(cancel);
@@ -111,7 +110,7 @@ public sealed partial class ClusterBackups
         if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why) throw new BackupRefusedException(why);
     }
 
-    /// <param name="then">What takes the place of the mark; null: jobs run.</param>
+    /// <param name="then">The pause that replaces the restore's own, or null to let jobs run.</param>
     private async Task<IEnumerable<string>> WriteAsync(BackupFile backup, RestoreRequest wish, string mark, SetPause? then, CancellationToken cancel)
     {
         var (notes, kept) = (new List<string>(), new List<string>());
@@ -125,7 +124,7 @@ public sealed partial class ClusterBackups
                 if (!page.Troubles.IsEmpty) await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
             }
 
-            // Somebody may have paused all jobs for a reason of their own meanwhile.
+            // A user may have replaced the cluster-wide pause meanwhile.
             if ((await PausesAsync(cancel)).Any(pause => pause.Reason == mark))
                 await PatientlyAsync(() => then is null ? client.LiftPauseAsync(PauseRule.AllJobs, cancel) : client.PauseJobsAsync(then, cancel));
             else notes.Add("The cluster-wide pause was changed during the restore and was left as it is.");
@@ -155,7 +154,7 @@ public sealed partial class ClusterBackups
     }
 
     /// <summary>A watched job that its node has declared again takes only its pause from the backup.</summary>
-    /// <returns>Its name, if the pause was not set.</returns>
+    /// <returns>The job's name if the pause could not be set, otherwise null.</returns>
     private async Task<string?> PauseAsync(JobState job, CancellationToken cancel)
     {
         if (job.Pause is not { Rule: null } own || own.Until <= clock.Now()) return null;
@@ -164,7 +163,7 @@ public sealed partial class ClusterBackups
         return await AskAsync<JobReply>(pause, cancel) is JobReply.Accepted ? null : job.Name.Value;
     }
 
-    /// <returns>Its name, if a job of that name was there.</returns>
+    /// <returns>The job's name if it already existed, otherwise null.</returns>
     private async Task<string?> WriteAsync(JobState job, RestoreRequest wish, CancellationToken cancel)
     {
         var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = wish.CatchUp };

@@ -13,11 +13,11 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>Reads a backup from the scheduler page by page, while jobs go on. Each job is as it was at one moment; not all at the same.</summary>
+/// <summary>Reads a backup from the scheduler in pages while jobs keep running. Each job is consistent, but jobs are read at different times.</summary>
 /// <param name="scheduler">The singleton's proxy.</param>
 public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient client, ChannelCopy channelCopy, TimeSpan timeout, TimeProvider clock) : IBackups
 {
-    // Enough for a takeover. All that is asked here may be repeated.
+    // Enough to outlast a failover. All requests here are idempotent.
     private const int Tries = 6;
 
     public async Task<BackupFile> CreateAsync(CancellationToken cancel)
@@ -38,7 +38,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
         {
             Pauses = pauses,
             Tokens = WithoutSessions(await TokensAsync(cancel)),
-            // Read twice: a job may name one that was made, or deleted, meanwhile.
+            // Read twice, because a job may refer to a calendar that was created or deleted meanwhile.
             Calendars = [.. (await CalendarsAsync(cancel)).UnionBy(calendars, calendar => calendar.Name)],
         };
         return BackupFile.Of(at, contents.With(first), [BackupFile.Compress(first), .. pages]);
@@ -55,7 +55,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
         }
     }
 
-    // What a session has made is still revoked with the token behind that session.
+    // Reparent tokens that a session created, so that revoking the session's own token still revokes them.
     private static ImmutableArray<AccessToken> WithoutSessions(ImmutableArray<AccessToken> tokens)
     {
         var sessions = tokens.Where(token => token.Use != TokenUse.Api).ToDictionary(session => session.Id, session => session.Parent);
@@ -64,7 +64,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
         string? Behind(string? id) => id is not null && sessions.TryGetValue(id, out var parent) ? Behind(parent) : id;
     }
 
-    // An earlier scheduler would not answer, or restore jobs without their state; of a later one's jobs this node would drop fields.
+    // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer one's job fields.
     private async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
     {
         var (cluster, own) = (await client.ShowClusterAsync(cancel), BackupFile.ThisRelease.ToString());
@@ -73,7 +73,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
             : cluster;
     }
 
-    // Of their keeper: just after a takeover the scheduler itself knows of none.
+    // Asks the pause actor, because the scheduler itself knows no pauses just after a failover.
     private async Task<ImmutableArray<PauseRule>> PausesAsync(CancellationToken cancel) =>
         (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Pauses), cancel)).Pauses;
 

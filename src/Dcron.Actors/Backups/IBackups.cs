@@ -2,7 +2,7 @@ using Dcron.Core.Backups;
 
 namespace Dcron.Actors.Backups;
 
-/// <summary>Backups of a running cluster. A call may end in a <see cref="BackupRefusedException"/>, or without a scheduler.</summary>
+/// <summary>Backs up and restores a running cluster. Calls throw <see cref="BackupRefusedException"/>, or fail if no scheduler is available.</summary>
 public interface IBackups
 {
     Task<BackupFile> CreateAsync(CancellationToken cancel);
@@ -11,13 +11,13 @@ public interface IBackups
     Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel);
 }
 
-/// <param name="CatchUp">What was due since the backup runs as each job's misfire policy says.</param>
+/// <param name="CatchUp">Whether runs due since the backup follow each job's misfire policy instead of being skipped.</param>
 /// <param name="Paused">All jobs stay paused afterwards.</param>
-/// <param name="DryRun">File and cluster are checked, and nothing changes.</param>
+/// <param name="DryRun">Validates the file and the cluster without changing anything.</param>
 public sealed record RestoreRequest(bool CatchUp, bool Paused, bool DryRun);
 
-/// <param name="Notes">What whoever restores has to know, in sentences.</param>
+/// <param name="Notes">Warnings and follow-up steps for the operator.</param>
 public sealed record Restored(BackupContents Contents, IReadOnlyList<string> Notes);
 
-/// <summary>The cluster's state forbids it. The message says what to do.</summary>
+/// <summary>The cluster's state prevents the backup or restore. The message gives the remedy.</summary>
 public sealed class BackupRefusedException(string message) : Exception(message);

@@ -74,7 +74,7 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
         {
             Apply(entry);
             asker.Tell(new ChangeAnswer([]));
-            // A snapshot may be megabytes, so it waits until it saves as much as it costs.
+            // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
             if (journalWeight < LeastSnapshotWeight || journalWeight < history.Bytes) return;
             journalWeight = 0;
             SaveState(history.Save());

@@ -6,20 +6,20 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Changes;
 
-/// <summary>The way to the cluster's change history.</summary>
+/// <summary>The client of the cluster's change history.</summary>
 public interface IChangeStore
 {
     /// <summary>False while a scheduler node is of a release that has no change history. Nothing may be sent then.</summary>
     bool IsSupported { get; }
 
-    /// <exception cref="SchedulerUnavailableException">It did not answer in time.</exception>
+    /// <exception cref="SchedulerUnavailableException">The scheduler did not respond in time.</exception>
     Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel);
 }
 
 /// <param name="scheduler">The singleton's proxy.</param>
 public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSpan timeout) : IChangeStore
 {
-    // A write that a failover has lost is repeated soon, because later ones wait behind it.
+    // Short, because later writes queue behind one that was lost in a failover.
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Cluster cluster = Cluster.Get(system);

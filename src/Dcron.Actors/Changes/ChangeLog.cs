@@ -33,7 +33,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     /// <inheritdoc cref="IChangeStore.IsSupported"/>
     public bool IsSupported => store.IsSupported;
 
-    /// <summary>Completes when the update is durable, or when it is not worth waiting for. It never fails.</summary>
+    /// <summary>Completes when the update is durable, or earlier if the store is slow or failing. It never throws.</summary>
     public async Task AddAsync(ChangeUpdate update)
     {
         var stored = Enqueue(update);
@@ -43,7 +43,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     }
 
     /// <summary>Reads the history once it has all of this node's updates.</summary>
-    /// <exception cref="SchedulerUnavailableException">It does not, or it did not answer.</exception>
+    /// <exception cref="SchedulerUnavailableException">The updates are not stored yet, or the scheduler did not respond.</exception>
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
     {
         if (!store.IsSupported)
@@ -120,7 +120,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
                     stored.SetResult();
                 }
 
-                // The gap is behind everything that was queued, so every batch carries it until the queue is empty.
+                // The gap follows all queued updates, so every batch carries it until the queue is empty.
                 if (batch.HasGap && queue.Count == 0) hasGap = false;
                 isFailing = false;
             }
@@ -134,7 +134,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
             isSending = !isDisposed && (queue.Count > 0 || hasGap);
             if (!isSending) return null;
             var taken = MessageBudget.Take(queue.Take(MaxBatch), queued => queued.Bytes, MessageSize.BatchBytes);
-            // A report of an undo stays apart: merged, one run's claim could replace another's result.
+            // Undo updates are never merged, because one undo's claim could overwrite another's result.
             var groups = taken.Select(queued => queued.Update).Index()
                 .GroupBy(one => (one.Item.Header.Id, one.Item.Undoing is null ? -1 : one.Index), one => one.Item);
             return (new RecordChanges([.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))], hasGap), taken.Length);

@@ -21,7 +21,7 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
 
     private const int SnapshotEvery = 50;
 
-    // Also without a change, so that a key file that was copied to one node reaches the others.
+    // Resend even without a change, so that a key file copied to one node reaches the others.
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10), CheckEvery = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<ChannelKey> keys = [];

@@ -7,7 +7,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>Reaches the <see cref="ChannelActor"/>. Every call ends in an answer or a <see cref="SchedulerUnavailableException"/>.</summary>
+/// <summary>The client of the <see cref="ChannelActor"/>. Every call returns a response or throws <see cref="SchedulerUnavailableException"/>.</summary>
 public interface IChannelClient
 {
     /// <summary>Waits until the node's <see cref="ChannelCopy"/> has had its first update.</summary>
@@ -36,7 +36,7 @@ public sealed class ChannelClient(ActorSystem system, IActorRef scheduler, Chann
 
     public async Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel)
     {
-        // Nor can it read the command.
+        // A scheduler of release 0.2.0 cannot deserialize the command.
         if (command is ChannelCommand.Put put && copy.Current.Value.Channels.IsEmpty && Holders is { Count: > 0 } holders)
             return new ChannelAnswer(false, ExplainFormat(put.Channel.Name, holders));
         try

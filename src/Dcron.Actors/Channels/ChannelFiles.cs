@@ -28,7 +28,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         return true;
     }, false);
 
-    /// <summary>In the order of their file names.</summary>
+    /// <summary>Reads the keys in file name order.</summary>
     internal ImmutableArray<ChannelKey> ReadKeys()
     {
         var folder = keyDir();
@@ -41,7 +41,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         foreach (var key in keys) Try(keyDir(), () => Save(key), key);
     }
 
-    /// <exception cref="IOException">It cannot be saved.</exception>
+    /// <exception cref="IOException">The key cannot be saved.</exception>
     internal ChannelKey CreateKey()
     {
         try
@@ -73,7 +73,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException || WireType.IsMalformed(e))
         {
-            // Once, because the scheduler repeats its updates.
+            // Log each problem once, because the scheduler repeats its updates.
             lock (logged)
                 if (logged.Add(path + e.Message)) log.LogWarning("Cannot use {Path} for managed notification channels: {Reason}", path, e.Message);
             return otherwise;

@@ -16,7 +16,7 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
         var (self, scheduler) = (Self, Sender);
         switch (message)
         {
-            // Off the mailbox, because the copy writes files.
+            // Run on the thread pool, because applying the update writes files.
             case ChannelsUpdate m: _ = Task.Run(() => copy.Take(m)).PipeTo(self, scheduler, failure: e => new Failed(e)); break;
             case ChannelsConfirmed m: scheduler.Tell(m); break;
             case Failed m: Context.GetLogger().Error(m.Cause, "Could not apply the managed notification channels; will retry."); break;
@@ -28,7 +28,7 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
 }
 
 /// <summary>A member that sends notifications, and so needs the channels.</summary>
-/// <param name="Id">Of its process.</param>
+/// <param name="Id">The unique id of the member's process.</param>
 internal sealed record ChannelNode(long Id, string Name, bool IsScheduler, bool ReadsUpdates, ICanTell Subscriber)
 {
     public static IReadOnlyList<ChannelNode> AllOf(ActorSystem system)

@@ -7,22 +7,19 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Client;
 
-/// <summary>
-/// Reads what an attempt writes, part after part: from its node while it runs there, from the history when it is over. The next part is
-/// asked for when the last has been taken, so a slow reader fills no buffer. The scheduler is asked only while the attempt is at neither.
-/// </summary>
-/// <param name="find">The execution as it is known now, with output.</param>
+/// <summary>Streams an attempt's output: from its node while it runs, and from the history afterwards. Parts are pulled on demand, so a slow reader fills no buffer. The scheduler is queried only while neither has the attempt.</summary>
+/// <param name="find">Returns the current state of an execution, including its output.</param>
 internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, CancellationToken, Task<ExecutionView?>> find, TimeProvider clock)
 {
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(500);
 
-    // An answer may take as long as the node waits for something to be written.
+    // Must exceed the time for which the node waits for new output.
     private static readonly TimeSpan AnswerWithin = LiveOutputActor.LongestWait + TimeSpan.FromSeconds(3);
 
-    /// <summary>How long the history may take for what has ended, before its output counts as not kept.</summary>
+    /// <summary>How long to wait for a finished attempt's history record before assuming that its output was not kept.</summary>
     private static readonly TimeSpan RecordedWithin = TimeSpan.FromSeconds(30);
 
-    /// <param name="follow">Until the attempt has ended; else what there is now.</param>
+    /// <param name="follow">True to stream until the attempt ends, or false to read only the existing output.</param>
     public async IAsyncEnumerable<OutputPart> ReadAsync(AttemptId attempt, long offset, bool follow, [EnumeratorCancellation] CancellationToken cancel)
     {
         long? writtenByNow = null;

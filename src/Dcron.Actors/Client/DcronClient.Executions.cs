@@ -8,13 +8,13 @@ using Dcron.Core.History;
 
 namespace Dcron.Actors.Client;
 
-// Executions, as ExecutionFacts make them of what the history and, asked after it, the scheduler say.
+// Execution queries. They read the history first, then the scheduler, and merge the two with ExecutionFacts.
 public sealed partial class DcronClient
 {
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RecordLook = TimeSpan.FromMilliseconds(50);
 
-    // Lists are there also while another scheduler takes over.
+    // Short, so that lists stay available during a failover.
     private static readonly TimeSpan SchedulerPatience = TimeSpan.FromSeconds(1);
 
     public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
@@ -24,7 +24,7 @@ public sealed partial class DcronClient
             var recorded = (await AskHistoryAsync<ExecutionFound>(new FindExecution(id), cancel)).Execution;
             var known = await AskSchedulerAsync<OpenFound>(new AskOpen(id), cancel);
             if (known.Execution is { } open) return ExecutionFacts.Of(recorded, (await WithQueuesAsync([open], cancel))[0], closed: null);
-            // Whoever follows an execution asks as soon as it has ended, and wants its output.
+            // A client that follows an execution asks for its output as soon as it ends, so wait for the record.
             if (known.Closed is not { } closed || ExecutionFacts.IsRecorded(recorded, closed) || !IsUnderWay(closed) || clock.GetElapsedTime(since) >= RecordWithin)
                 return ExecutionFacts.Of(recorded, open: null, known.Closed);
             await Task.Delay(RecordLook, clock, cancel);
@@ -45,7 +45,7 @@ public sealed partial class DcronClient
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
         var running = (found.Job?.Open ?? found.Left).Where(open => open.Attempts.Any(attempt => attempt.StartedAt is not null))
             .Select(open => open.Id).Where(id => id == (execution ?? id)).ToImmutableArray();
-        // This waits for a record that is on its way to the history.
+        // This lookup waits for a record that has not reached the history yet.
         var latest = execution ?? found.Closed.MaxBy(closed => closed.Attempts.Max(attempt => attempt.Result?.FinishedAt))?.Id;
         var isKnown = (latest is { } id && await FindExecutionAsync(id, cancel) is not null) || (execution is null && found.Job is not null);
 
@@ -57,7 +57,7 @@ public sealed partial class DcronClient
         }
         while (step.Next is not null);
 
-        // After the history, from which a new alert would copy it again. An alert can outlive its job and its execution.
+        // Delete from the history first, or a new alert would copy the output again. An alert can outlive its job and execution.
         await ChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
         isKnown = isKnown || count > 0 || !running.IsEmpty || (execution is null && await FindDeletedAsync(job, cancel) is not null);
         return isKnown ? new DeletedOutput(count, running) : null;
@@ -69,7 +69,7 @@ public sealed partial class DcronClient
         var shown = await Task.WhenAll(page.Items.Select(recorded => IsDoubtful(recorded)
             ? JudgeAsync(recorded, cancel)
             : Task.FromResult(ExecutionFacts.Of(recorded, open: null, closed: null, withOutput: false)!)));
-        // They were found by the attempts that are recorded, and may have ended in another way, or not at all. Others take the place of those.
+        // The search matched recorded attempts, but the execution may be unfinished or have another outcome. Drop those and refill the page.
         var fit = shown.Where(e => query.Outcomes.IsEmpty || (e.Outcome is { } outcome && query.Outcomes.Contains(outcome))).ToImmutableArray();
         if (fit.Length == shown.Length || page.Next is null) return new Page<ExecutionView>(fit, page.Next);
         var rest = await FindExecutionsAsync(query, page.Next, limit - fit.Length, cancel);
@@ -78,7 +78,7 @@ public sealed partial class DcronClient
 
     public async Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
     {
-        var end = new ChartBuilder(from, to, step).End; // refuses here what a store would refuse with a node in between
+        var end = new ChartBuilder(from, to, step).End; // Validates the range locally, before a remote store would reject it.
         var ask = new ReadChart(from, to, step, job);
         if (projection is not null) ask = ask with { Except = (await projection.LatestAsync(cancel)).Unsettled(job, from, end, ReadChart.MaxExcept) };
         return (await AskHistoryAsync<ChartRead>(ask, cancel)).Chart;
@@ -110,7 +110,7 @@ public sealed partial class DcronClient
         return null;
     }
 
-    /// <summary>Whether more may belong to it than what is recorded.</summary>
+    /// <summary>Whether the execution may have attempts that are not recorded yet.</summary>
     private bool IsDoubtful(RecordedExecution recorded) =>
         projection?.Current.IsUnsettled(recorded.Id) == true || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordUnderWay);
 
@@ -130,7 +130,7 @@ public sealed partial class DcronClient
 
     private bool IsUnderWay(ExecutionView closed) => closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * RecordWithin);
 
-    /// <summary>The open executions of one job, with what their nodes say about attempts that should have started.</summary>
+    /// <summary>Adds to a job's open executions the reasons, from their nodes, why late attempts have not started.</summary>
     private async Task<ImmutableArray<ExecutionView>> WithQueuesAsync(ImmutableArray<ExecutionView> open, CancellationToken cancel)
     {
         var now = clock.Now();

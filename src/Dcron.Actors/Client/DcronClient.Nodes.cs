@@ -6,10 +6,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Client;
 
-// Nodes: what each is asked itself, and what is done to it.
+// Node queries and commands.
 public sealed partial class DcronClient
 {
-    /// <summary>More attempts of one node are counted, not listed.</summary>
+    /// <summary>A node's attempts beyond this limit are counted but not listed.</summary>
     private const int MaxAttempts = 1000;
 
     public async Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
@@ -37,7 +37,7 @@ public sealed partial class DcronClient
         scheduler.Tell(down, ActorRefs.NoSender);
     }
 
-    /// <summary>Null: it does not answer.</summary>
+    /// <summary>Returns null if the recipient does not respond in time.</summary>
     private static async Task<T?> TryAskAsync<T>(ICanTell asked, object message, CancellationToken cancel)
         where T : class
     {
