@@ -37,16 +37,16 @@ public sealed partial class ClusterBackups
         var goesOn = await CheckEmptyAsync(mark, cancel);
         if (tokens.Count > 0) await CheckRoomAsync(tokens, cancel);
 
-        var then = pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused) ? Asked(pauseOfAll)
-            : wish.Paused ? new SetPause(null, $"restored from the backup of {made}", By: "", Until: null)
-            : null;
+        SetPause? finalPause = null;
+        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused)) finalPause = Asked(pauseOfAll);
+        else if (wish.Paused) finalPause = new SetPause(null, $"restored from the backup of {made}", By: "", Until: null);
         List<string> notes = [$"Runs due since {made} " + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped.")];
         if (goesOn) notes.Add("This continues an incomplete restore.");
         if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Some(underWay)}.");
         if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
         if (channels.Count > 0) notes.AddRange(await CheckChannelsAsync(channels, cancel));
-        if (then is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
-        if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, then, cancel));
+        if (finalPause is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
+        if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, finalPause, cancel));
         return new Restored(contents, notes);
     }
 
