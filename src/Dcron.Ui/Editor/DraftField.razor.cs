@@ -2,30 +2,30 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>How the text of a field stands for what a document has there.</summary>
+/// <summary>How a form field's text maps to a value in the job document.</summary>
 public enum FieldKind
 {
     Text,
     Number,
 
-    /// <summary>Several texts, with commas between them.</summary>
+    /// <summary>A comma-separated list of strings.</summary>
     Items,
 
-    /// <summary>Several numbers, with commas or spaces between them.</summary>
+    /// <summary>A list of numbers, separated by commas or spaces.</summary>
     Numbers,
 
-    /// <summary>A map, one <c>name=value</c> on each line.</summary>
+    /// <summary>A map, with one <c>name=value</c> per line.</summary>
     Pairs,
 }
 
-/// <summary>A field of the document as a line (or some) to write in.</summary>
+/// <summary>A text input that is bound to a field of the job document.</summary>
 public sealed partial class DraftField
 {
-    // As typed. It gives way only when the document says something else than it did: else a comma or an '=' would vanish while one types.
+    // The text as typed. It is replaced only when the document changes elsewhere, or a comma or '=' would vanish during typing.
     private string text = "";
     private string? written;
 
-    // Typed, and not yet in the document.
+    // Input that is not yet written to the document.
     private string? pending;
 
     private readonly EventCallback<ChangeEventArgs> typing;
@@ -35,7 +35,7 @@ public sealed partial class DraftField
     [Parameter, EditorRequired]
     public JobDraft Draft { get; set; } = null!;
 
-    /// <summary>Where it stands in the document, such as <c>retry.attempts</c>.</summary>
+    /// <summary>The field's path in the document, such as <c>retry.attempts</c>.</summary>
     [Parameter, EditorRequired]
     public string Path { get; set; } = "";
 
@@ -51,25 +51,25 @@ public sealed partial class DraftField
     [Parameter]
     public string? Help { get; set; }
 
-    /// <summary>What to know of what is written there, though it can be saved; null: nothing.</summary>
+    /// <summary>A warning about the value that does not prevent saving.</summary>
     [Parameter]
     public string? Warning { get; set; }
 
     [Parameter]
     public int Lines { get; set; } = 1;
 
-    /// <summary>For programs to read: fixed letters, no spelling.</summary>
+    /// <summary>Uses a monospace font and disables spell checking.</summary>
     [Parameter]
     public bool Code { get; set; }
 
     [Parameter]
     public bool Disabled { get; set; }
 
-    /// <summary>The id of a list of what is commonly written here.</summary>
+    /// <summary>The ID of a datalist of common values.</summary>
     [Parameter]
     public string? Choices { get; set; }
 
-    /// <summary>Items or pairs that there are, to be suggested; the likeliest first.</summary>
+    /// <summary>Existing items or pairs to suggest, most likely first.</summary>
     [Parameter]
     public IEnumerable<string> Known { get; set; } = [];
 
@@ -85,7 +85,7 @@ public sealed partial class DraftField
         Draft.Typed(Path);
     }
 
-    // The document follows when somebody pauses, or when it is asked to be complete before that.
+    // The input reaches the document after the debounce interval, or earlier if the draft is flushed.
     internal void Type(string typed)
     {
         pending = typed;

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>The form beside the YAML.</summary>
+/// <summary>The job editor's form, shown next to the YAML.</summary>
 public sealed partial class DraftForm
 {
     private static readonly (string Kind, string Words)[] Works = [("shell", "Command"), ("http", "HTTP request"), ("noop", "No-op")];
@@ -22,7 +22,7 @@ public sealed partial class DraftForm
 
     private static readonly string[] Times = ["schedule", "timezone"];
 
-    // Whoever only looks at the other choices finds again what was there.
+    // Values of the deselected job types and triggers, restored when the user switches back.
     private readonly Dictionary<string, JsonNode> works = [];
     private readonly Dictionary<string, JsonNode?> whens = [];
 
@@ -63,7 +63,7 @@ public sealed partial class DraftForm
 
     private bool IsLocked => Draft.Unreadable is not null;
 
-    // Once the form is there: it must not wait for suggestions, and does without them where no scheduler answers.
+    // Suggestions load after the first render, so that the form works without them if no scheduler responds.
     protected override Task OnAfterRenderAsync(bool firstRender) => !firstRender ? Task.CompletedTask : new PendingRequest().RunAsync(async () =>
     {
         labels = [.. LabelCounts.Of(Jobs.Current.Jobs).Find("", 1000).OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];

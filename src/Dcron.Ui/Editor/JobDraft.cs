@@ -13,10 +13,7 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>
-/// A job while somebody writes it: a document whose fields a form shows and changes, and the same document as YAML. What the form does not
-/// know stays as it is. The server's own rules say what is wrong.
-/// </summary>
+/// <summary>A job being edited, as a JSON document for the form and as equivalent YAML. Fields that the form does not show are preserved. It is validated with the server's rules.</summary>
 public sealed class JobDraft
 {
     private static readonly JsonSerializerOptions JsonText = new() { Encoder = JobDocument.WriterOptions.Encoder };
@@ -29,8 +26,8 @@ public sealed class JobDraft
     private bool allBegun;
     private string? nameOfLine;
 
-    /// <param name="fixedName">The job that is edited; null: it is a new one.</param>
-    /// <param name="isTaken">Whether there is a job of this name already; null: nobody asks.</param>
+    /// <param name="fixedName">The name of the job being edited, or null for a new job.</param>
+    /// <param name="isTaken">Checks whether a job name is in use. Null skips the check.</param>
     public JobDraft(JsonObject document, JobId? fixedName, Func<JobId, bool>? isTaken = null)
     {
         (this.document, this.fixedName, this.isTaken) = (document, fixedName, isTaken);
@@ -38,7 +35,7 @@ public sealed class JobDraft
         Written();
     }
 
-    /// <param name="timeZone">Of whoever writes it: what they call 3 o'clock is so there.</param>
+    /// <param name="timeZone">The author's time zone, so that times mean their local time.</param>
     public static JobDraft New(string timeZone = "UTC", Func<JobId, bool>? isTaken = null, params IEnumerable<JobLabel> labels)
     {
         var document = new JsonObject { ["work"] = new JsonObject { ["kind"] = "shell" } };
@@ -49,14 +46,14 @@ public sealed class JobDraft
 
     public static JobDraft Of(JobDefinition job) => new(Parse(job), job.Name);
 
-    /// <summary>The same under a name of its own.</summary>
+    /// <summary>A draft of a copy of the job, under a new name.</summary>
     public static JobDraft CopyOf(JobDefinition job, JobId name, Func<JobId, bool>? isTaken = null) => new(Parse(job with { Name = name }), null, isTaken);
 
     public JsonObject Document => document;
 
     public string Yaml { get; private set; }
 
-    /// <summary>Why the YAML cannot be read, and so the form shows what it last said; null: it can.</summary>
+    /// <summary>The YAML parse error, or null. While it is set, the form shows the last valid document.</summary>
     public string? Unreadable { get; private set; }
 
     public IReadOnlyList<Problem> Problems { get; private set; } = [];
@@ -64,7 +61,7 @@ public sealed class JobDraft
     /// <summary>Null while there are problems.</summary>
     public JobDefinition? Definition { get; private set; }
 
-    /// <summary>The job as far as it takes to tell its due times; null: the schedule cannot be read yet.</summary>
+    /// <summary>A definition that is complete enough to compute due times, or null if the schedule is invalid.</summary>
     public JobDefinition? Timed
     {
         get
@@ -77,10 +74,10 @@ public sealed class JobDraft
         }
     }
 
-    /// <summary>On which nodes it would run, as far as that is said.</summary>
+    /// <summary>The target nodes, as far as the draft specifies them.</summary>
     public Target Target => Definition?.Demand ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
 
-    /// <summary>Jobs that this one is to run after, and that do not exist.</summary>
+    /// <summary>The upstream jobs that do not exist.</summary>
     public IReadOnlyList<string> MissingParents(Func<JobId, bool> exists)
     {
         var parents = Items("after.jobs").Where(name => JobId.TryOf(name, out _)).Select(JobId.Of);
@@ -89,7 +86,7 @@ public sealed class JobDraft
 
     public bool Has(string path) => Find(path) is not null;
 
-    /// <summary>A text, number or flag as a form shows it; empty where there is none.</summary>
+    /// <summary>A field's value as form text, or empty if it is not set.</summary>
     public string Text(string path) => Find(path) switch
     {
         null => "",
@@ -97,7 +94,7 @@ public sealed class JobDraft
         var other => other.ToJsonString(JsonText),
     };
 
-    /// <summary>The items of an array, or one that stands alone.</summary>
+    /// <summary>The items of an array. A scalar counts as one item.</summary>
     public IReadOnlyList<string> Items(string path) => Find(path) switch
     {
         null => [],
@@ -112,7 +109,7 @@ public sealed class JobDraft
 
     public void Set(string path, string text) => Put(path, text.Length == 0 ? null : JsonValue.Create(text));
 
-    /// <summary>As a number where it is one, written as numbers are; else as the text that it is, for the rules to refuse.</summary>
+    /// <summary>Stores a canonical number as a number, and anything else as a string for validation to check.</summary>
     public void SetNumber(string path, string text) => Put(path, text.Length == 0 ? null : NumberOrText(text));
 
     public void SetNumbers(string path, IReadOnlyList<string> items) => Put(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
@@ -123,7 +120,7 @@ public sealed class JobDraft
 
     public void SetPairs(string path, string lines) => Put(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
 
-    /// <summary>Several members of the document at once; null removes one.</summary>
+    /// <summary>Sets several top-level members at once. A null value removes the member.</summary>
     public void Take(JsonObject members)
     {
         if (Unreadable is not null) return;
@@ -131,11 +128,11 @@ public sealed class JobDraft
         Written();
     }
 
-    /// <summary>What a crontab's line says: when and what, and a name where nobody has given one.</summary>
+    /// <summary>Applies a crontab line's schedule and command, and its name unless the user has entered one.</summary>
     public void TakeLine(JobDefinition line)
     {
         var members = Parse(line);
-        // While somebody types the line, each letter may make another name.
+        // Keep replacing a generated name, because it can change with each keystroke.
         if (Has("name") && Text("name") != nameOfLine) members.Remove("name");
         else nameOfLine = line.Name.Value;
         if (!members.ContainsKey("timezone")) members["timezone"] = null;
@@ -143,7 +140,7 @@ public sealed class JobDraft
         Take(members);
     }
 
-    /// <summary>Takes over what somebody wrote as YAML.</summary>
+    /// <summary>Replaces the document with the user's YAML.</summary>
     public void Write(string yaml)
     {
         Yaml = yaml;
@@ -164,31 +161,30 @@ public sealed class JobDraft
         Check();
     }
 
-    /// <summary>Somebody is typing, and the document follows when they pause.</summary>
-    /// <param name="write">Writes down what is there so far.</param>
+    /// <summary>Registers input that is still waiting for the debounce interval.</summary>
+    /// <param name="write">Writes the input to the document.</param>
     public void Typing(string path, Action write) => unfinished[path] = write;
 
-    /// <summary>The document has what was typed there.</summary>
     public void Typed(string path) => unfinished.Remove(path);
 
-    /// <summary>Writes down what is being typed. To be called before anything is done with the document.</summary>
+    /// <summary>Writes all pending input. Call it before using the document.</summary>
     public void Finish()
     {
         foreach (var write in unfinished.Values.ToList()) write();
         unfinished.Clear();
     }
 
-    /// <summary>Somebody has written there: from now on it is told what is wrong with it.</summary>
+    /// <summary>Marks a field as edited, so that its validation errors are shown.</summary>
     public void Begun(string path) => begun.Add(path);
 
     public void BeginAll() => allBegun = true;
 
     public bool IsBegun(Problem problem) => allBegun || begun.Any(path => Concerns(problem, path));
 
-    /// <summary>What is wrong with a field, or with something in it.</summary>
+    /// <summary>The first problem with a field or its children.</summary>
     public Problem? ProblemOf(string path) => Problems.FirstOrDefault(p => Concerns(p, path));
 
-    /// <summary>The same in words, once somebody has written there; null: nothing to say.</summary>
+    /// <summary>A field's error message, or null if it is valid or untouched.</summary>
     public string? Complaint(string path)
     {
         if (!allBegun && !begun.Contains(path)) return null;
@@ -220,7 +216,7 @@ public sealed class JobDraft
 
     private void Put(string path, JsonNode? value)
     {
-        // What somebody has begun to write as YAML is theirs to finish.
+        // Do not overwrite YAML that the user is still editing.
         if (Unreadable is not null) return;
         var names = path.Split('.');
         if (names.Length == 1)
@@ -229,11 +225,11 @@ public sealed class JobDraft
         }
         else
         {
-            // Two levels are as deep as documents go, maps aside.
+            // Documents are at most two levels deep, apart from maps.
             var parent = document[names[0]] as JsonObject ?? [];
             if (value is null) parent.Remove(names[1]);
             else parent[names[1]] = value;
-            // Without its jobs an 'after' still says that it has no times of its own.
+            // Keep an empty 'after', which marks the job as dependent instead of scheduled.
             var isEmpty = parent.Count == 0 && names[0] != "after";
             if (parent.Parent is null || isEmpty) Place(names[0], isEmpty ? null : parent);
         }
@@ -253,7 +249,7 @@ public sealed class JobDraft
         }
         else
         {
-            // As the server writes them: a field that is filled in comes where people look for it.
+            // Insert in the server's field order, so that the field appears where users expect it.
             var place = JobDocument.Members.IndexOf(name);
             var before = document.TakeWhile(m => JobDocument.Members.IndexOf(m.Key) < place).Count();
             document.Insert(before, name, value);

@@ -3,7 +3,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>A map of a job document as the lines of a form field: <c>name=value</c>, or <c>name: value</c> as in YAML and HTTP.</summary>
+/// <summary>Converts between a map and form text with one <c>name=value</c> or <c>name: value</c> per line.</summary>
 internal static class PairLines
 {
     private static readonly string[] Paths = ["labels", "work.environment", "work.headers", "target.tags"];
@@ -11,7 +11,7 @@ internal static class PairLines
     public static string Write(JsonNode? map) => string.Join('\n', (map as JsonObject ?? []).Select(Line));
 
     /// <summary>A line without a separator becomes a name with the value null, which <see cref="MissingValues"/> reports.</summary>
-    /// <param name="before">Its unchanged lines keep their meaning, since a name from the API may itself contain a separator.</param>
+    /// <param name="before">The previous map. Unchanged lines keep their meaning, because a name set through the API may contain a separator.</param>
     public static JsonObject Read(string text, JsonNode? before)
     {
         var known = (before as JsonObject ?? []).Where(pair => pair.Value is not null).ToLookup(Line);
@@ -26,7 +26,7 @@ internal static class PairLines
         return map;
     }
 
-    /// <summary>The server would drop these names without a word.</summary>
+    /// <summary>Reports names without a value, which the server would silently drop.</summary>
     public static IEnumerable<Problem> MissingValues(Func<string, JsonNode?> find) =>
         from path in Paths
         from pair in find(path) as JsonObject ?? []

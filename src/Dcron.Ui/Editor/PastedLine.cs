@@ -4,19 +4,19 @@ using Dcron.Core.Work;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>What somebody pasted from a crontab, as it is understood.</summary>
-/// <param name="Job">What it says of the job; null: nothing can be taken from it.</param>
-/// <param name="Lines">Those that would each be a job.</param>
-/// <param name="Note">What to know of it: why there is no job, or else what it becomes.</param>
-/// <param name="Question">A word that can be the account or the command's own. Until somebody says which, the job has no command; null: it is clear.</param>
+/// <summary>The result of parsing a pasted crontab line.</summary>
+/// <param name="Job">The parsed job, or null if the text does not yield exactly one.</param>
+/// <param name="Lines">The number of job lines in the text.</param>
+/// <param name="Note">The parse error, or else remarks about the resulting job.</param>
+/// <param name="Question">A word that could be a user name or part of the command, or null. The job has no command until the user decides.</param>
 public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, string? Question = null)
 {
-    /// <param name="namesAccount">Whether the line names the account that runs it; null: it tells by itself.</param>
+    /// <param name="namesAccount">Whether the line has a user field. Null detects it automatically.</param>
     public static PastedLine Read(string text, string zone, bool? namesAccount = null)
     {
         var options = new CrontabOptions(namesAccount, TimeZone: zone);
         var read = CrontabReader.Read(text, options);
-        // One job cannot stand for several lines, also where some of them are wrong.
+        // Count invalid lines too, because one job cannot represent several lines.
         var lines = read.Jobs.Select(job => job.Line).Concat(read.Notes.Where(note => note.Severity == CrontabSeverity.Error).Select(note => note.Line)).Distinct().Count();
         if (lines > 1) return new PastedLine(null, lines, null);
 

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>When a job would be due, under the calendars that there are.</summary>
+/// <summary>Previews a job's next due times, taking calendars into account.</summary>
 public sealed partial class ScheduleAhead
 {
     private const int Shown = 4;
@@ -18,7 +18,7 @@ public sealed partial class ScheduleAhead
     private IReadOnlyList<(DateTimeOffset At, string? Excluded)> due = [];
     private bool hasBlackouts;
 
-    /// <summary>Null: its schedule cannot be read yet.</summary>
+    /// <summary>Null while the schedule is invalid.</summary>
     [Parameter, EditorRequired]
     public JobDefinition? Job { get; set; }
 
@@ -57,7 +57,7 @@ public sealed partial class ScheduleAhead
         due = found;
     }
 
-    // Without a scheduler nobody knows the calendars; the times are then those of the schedule alone.
+    // If no scheduler is reachable, the preview ignores calendars.
     private async Task<bool> LearnAsync()
     {
         try
@@ -78,11 +78,11 @@ public sealed partial class ScheduleAhead
         }
     }
 
-    /// <summary>A due time that is an hour off from the day before has a reason; null: it is not on such a day.</summary>
+    /// <summary>A note that explains a one-hour shift on the day of a DST change. Null on other days.</summary>
     internal static string? ClockChange(DateTimeOffset at, string zoneName)
     {
         var zone = TimeZones.Find(zoneName) ?? TimeZoneInfo.Utc;
-        // Clocks are set at night, so noon tells the days apart whatever time the job is due at.
+        // Clocks change at night, so comparing offsets at noon works for any due time.
         var noon = TimeZoneInfo.ConvertTime(at, zone).Date.AddHours(12);
         return (zone.GetUtcOffset(noon) - zone.GetUtcOffset(noon.AddDays(-1))).Ticks switch
         {

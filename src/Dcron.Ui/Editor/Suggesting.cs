@@ -1,11 +1,11 @@
 namespace Dcron.Ui.Editor;
 
-/// <summary>What to offer below a field of several entries, where the browser's own list of suggestions would replace them all.</summary>
+/// <summary>Suggestions for a multi-value field, where the browser's datalist would replace all values.</summary>
 internal static class Suggesting
 {
     private const int Max = 4;
 
-    /// <summary>Entries that complete the last one, else further ones; each with the text that the field has once it is taken.</summary>
+    /// <summary>Completions of the last entry, or else additional entries. Each comes with the field's resulting text.</summary>
     public static List<(string Entry, string Text)> For(string text, FieldKind kind, IEnumerable<string> known)
     {
         var between = kind == FieldKind.Pairs ? "\n" : ", ";

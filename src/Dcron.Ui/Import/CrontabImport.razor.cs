@@ -9,7 +9,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Import;
 
-/// <summary>Makes jobs of the lines of a crontab, after showing what they become.</summary>
+/// <summary>Previews and imports the lines of a crontab as jobs.</summary>
 public sealed partial class CrontabImport
 {
     private const int MaxShown = 200;
@@ -44,7 +44,7 @@ public sealed partial class CrontabImport
     [Inject]
     private IJSRuntime Script { get; set; } = null!;
 
-    // What was pasted elsewhere, and turned out to be several lines, comes along.
+    // Picks up multiline text that was pasted into the job editor.
     protected override void OnInitialized()
     {
         zone = Viewer.Zone;
@@ -102,7 +102,7 @@ public sealed partial class CrontabImport
     private async Task ImportAsync()
     {
         var run = Jobs.ImportAll(read!.Jobs);
-        // The dialog stays when the page below it has turned into a list of jobs.
+        // The dialog stays open even when the page behind it changes to the job list.
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
         Navigation.NavigateInScope("jobs");

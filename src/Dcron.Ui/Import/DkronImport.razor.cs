@@ -8,7 +8,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Import;
 
-/// <summary>Copies the jobs of a running Dkron, after showing what differs.</summary>
+/// <summary>Previews and copies the jobs of a running Dkron server.</summary>
 public sealed partial class DkronImport
 {
     private const int MaxShown = 200;

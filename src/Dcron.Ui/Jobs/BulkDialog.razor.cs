@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>Says what will happen to how many jobs, does it, and tells what became of each.</summary>
+/// <summary>Confirms a bulk action, runs it and shows the result for each job.</summary>
 public sealed partial class BulkDialog
 {
     private static readonly (int Hours, string Words)[] Lengths = [(0, "Until resumed"), (1, "1 hour"), (4, "4 hours"), (24, "1 day"), (168, "1 week")];

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>Which jobs are shown: what is typed, what is chosen, and each choice again to be taken back.</summary>
+/// <summary>The job list's search box, filter menus and removable filter chips.</summary>
 public sealed partial class JobFilters
 {
     private const int MaxListed = 30;

@@ -2,11 +2,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>A row of the job list: one job, or a plain crontab line that several nodes have in files of the same name.</summary>
-/// <param name="Key">Unique in the list, and the same in every order.</param>
+/// <summary>A row of the job list: one job, or a per-node crontab line that several nodes have in files of the same name.</summary>
+/// <param name="Key">Unique in the list, and independent of the sort order.</param>
 public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 {
-    /// <summary>It is listed under its expanded group.</summary>
+    /// <summary>The row is listed under an expanded group.</summary>
     public bool IsMember { get; private init; }
 
     public bool IsExpanded { get; private init; }
@@ -27,7 +27,7 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 
     public static string NodeOf(JobView mirror) => mirror.Definition.Crontab!.Nodes[0];
 
-    // No job name contains a slash.
+    // Job names contain no slash, so a group's key cannot collide with one.
     private static string KeyOf(JobView job) =>
         job.Definition.Crontab is { IsLocal: true } source ? $"{source.Digest}/{Path.GetFileName(source.File)}" : job.Definition.Name.Value;
 }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>What the job is defined as, and was before.</summary>
+/// <summary>Shows the job's current and earlier definitions.</summary>
 public sealed partial class JobSource
 {
     private ImmutableArray<EarlierDefinition> earlier = [];
@@ -21,7 +21,7 @@ public sealed partial class JobSource
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 
-    /// <summary>The earlier revision to compare with; null: none.</summary>
+    /// <summary>The earlier revision to compare with, if any.</summary>
     [Parameter]
     public long? Revision { get; set; }
 
@@ -42,7 +42,7 @@ public sealed partial class JobSource
         }
         catch (SchedulerUnavailableException e)
         {
-            // The page is drawn again every few seconds, and then this is tried again.
+            // The next render, a few seconds later, retries the request.
             (problem, read) = (e.Message, null);
         }
     }

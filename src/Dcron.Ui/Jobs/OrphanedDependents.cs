@@ -2,7 +2,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>Jobs that stay when others are deleted, and ran after one of those.</summary>
+/// <summary>Finds the remaining jobs that lose an upstream job in a deletion.</summary>
 internal static class OrphanedDependents
 {
     public static IReadOnlyList<JobId> By(IReadOnlyList<JobView> deleted) =>
