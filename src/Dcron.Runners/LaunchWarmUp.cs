@@ -8,10 +8,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners;
 
-/// <summary>
-/// Runs a shell that does nothing while a node joins, if its rules allow that; nothing records it. The first launch of a process loads and
-/// compiles code for a tenth of a second, by which the first job after each restart would be late.
-/// </summary>
+/// <summary>Runs an unrecorded no-op shell command while the node joins, if its policy allows. A process's first launch spends about 100 ms loading and compiling code, which would delay the first job after each restart.</summary>
 public static class LaunchWarmUp
 {
     public static async Task<RunEnd> RunAsync(RunnerSet runners, string node, int outputLimit, TimeProvider clock)

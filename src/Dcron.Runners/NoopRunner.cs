@@ -3,7 +3,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners;
 
-/// <summary>Does nothing and succeeds at once, without allocating: it measures Dcron, so it must not be what is measured.</summary>
+/// <summary>Succeeds immediately without allocating, so that benchmarks measure only Dcron's overhead.</summary>
 public sealed class NoopRunner : IWorkRunner
 {
     public string Kind => NoopWork.KindName;

@@ -3,7 +3,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>What was sent and what came before the body of the answer, as text for the output. Viewers read it, so header values are masked.</summary>
+/// <summary>Formats request and response headers for the job output. Secret values are masked, because viewers can read the output.</summary>
 internal static class HttpHeads
 {
     private static readonly string[] Secret = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
@@ -14,7 +14,7 @@ internal static class HttpHeads
         "If-None-Match", "If-Unmodified-Since", "Idempotency-Key", "Pragma", "Prefer", "Range", "traceparent", "User-Agent",
     };
 
-    /// <summary>Whether a request header cannot hold a secret. Any other header of a job may, whatever its name.</summary>
+    /// <summary>Whether a request header is known not to hold a secret. Any other job header might, regardless of its name.</summary>
     public static bool IsHarmless(string name) => Harmless.Contains(name) || name.StartsWith(HttpRequests.OwnHeaders, StringComparison.OrdinalIgnoreCase);
 
     public static string Of(HttpRequestMessage request, HttpWork work)

@@ -8,10 +8,10 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>Makes the request of an attempt: the job's own headers first, and those of Dcron where it named no other.</summary>
+/// <summary>Builds an attempt's HTTP request. The job's headers take precedence over Dcron's defaults.</summary>
 internal static class HttpRequests
 {
-    /// <summary>How the names of those begin that say which attempt it is.</summary>
+    /// <summary>Prefix of the headers that identify the attempt.</summary>
     public const string OwnHeaders = "X-Dcron-";
 
     private static readonly SearchValues<char> LineEnds = SearchValues.Create("\r\n\0");
@@ -26,15 +26,15 @@ internal static class HttpRequests
 
         AddDefault(request, "User-Agent", "dcron");
         foreach (var (name, value) in HeadersOf(run)) AddDefault(request, name, value);
-        // Without a body .NET would send a request again whose server closed the connection, and the work might be done twice.
+        // .NET resends a request without a body if the server closes the connection, which could run the work twice.
         request.Content ??= new ByteArrayContent([]);
-        // It does the same while it waits for 100 Continue, and a server needs no such header.
+        // It also resends while waiting for 100 Continue, and servers do not need this header.
         request.Headers.Remove("Expect");
         if (url.UserInfo is not "") request.Headers.Authorization ??= Basic(url.UserInfo);
         return request;
     }
 
-    /// <summary>Those that say which attempt it is.</summary>
+    /// <summary>The headers that identify the attempt.</summary>
     public static IEnumerable<(string Name, string Value)> HeadersOf(Run run)
     {
         var (id, execution) = (run.Attempt.Id, run.Attempt.Id.Execution.ToString());
@@ -46,7 +46,7 @@ internal static class HttpRequests
         if (run.TraceParent is { } trace) yield return ("traceparent", trace);
     }
 
-    /// <summary>The job's own Host header; null: it has none.</summary>
+    /// <summary>The job's Host header, or null if it sets none.</summary>
     public static string? HostOf(HttpRequestMessage request) => request.Headers.NonValidated.TryGetValues("Host", out var host) ? host.ToString() : null;
 
     private static Uri Url(string text)

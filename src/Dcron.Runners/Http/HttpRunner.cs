@@ -6,12 +6,10 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// Sends one HTTP request, reads the answer to its end and judges it. It knows no time limit of its own: that of the attempt stops it.
-/// </summary>
+/// <summary>Sends one HTTP request, reads the whole response and evaluates it. Only the attempt's timeout applies.</summary>
 public sealed class HttpRunner : IWorkRunner
 {
-    /// <summary>Bytes of a body that are matched: so many from its start, and so many from its end.</summary>
+    /// <summary>Bytes at each end of the body that are matched against the expected pattern.</summary>
     public const int MatchedBytes = OutputBuffer.DefaultCapacity;
 
     private readonly HttpClients clients = new();
@@ -52,7 +50,7 @@ public sealed class HttpRunner : IWorkRunner
     private static async ValueTask<RunEnd> JudgeAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
     {
         var status = (int)response.StatusCode;
-        // A job that wants to see the headers gets them, and their status line, in every copy.
+        // A verbose job gets the status line and headers in every output file, even a body-only one.
         output.Files?.IsInStatusLine = !work.Verbose;
         output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.Of(response, work) : "")}\n");
         output.Files?.IsInStatusLine = false;

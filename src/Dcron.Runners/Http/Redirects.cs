@@ -4,18 +4,15 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// Follows redirects as browsers do, but for the headers: where the way leads to another server than the job named, only those go along that
-/// cannot hold a secret. Which header of a job is one nobody can tell by its name.
-/// </summary>
+/// <summary>Follows redirects like a browser, except that another server receives only headers known not to hold secrets. A header's name does not reveal whether it is secret.</summary>
 internal static class Redirects
 {
     public const int Max = 10;
 
     public static bool Is(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;
 
-    /// <summary>The first answer that leads nowhere else, or nowhere that may be followed.</summary>
-    /// <param name="run">Its output is told which headers stayed behind, and its node has to allow each address.</param>
+    /// <summary>Returns the first response that is not a redirect or must not be followed.</summary>
+    /// <param name="run">Its output records the dropped headers, and its node's policy must allow each URL.</param>
     public static async Task<HttpResponseMessage> SendAsync(HttpConnections client, HttpRequestMessage request, Run run, CancellationToken stop)
     {
         var response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
@@ -49,7 +46,7 @@ internal static class Redirects
         request.Content = new ByteArrayContent([]);
     }
 
-    // One that only asks for a secure connection is the same.
+    // An upgrade from HTTP to HTTPS on the default ports counts as the same server.
     private static bool IsSameServer(Uri a, Uri b) =>
         a.IdnHost.Equals(b.IdnHost, StringComparison.OrdinalIgnoreCase)
         && ((a.Scheme == b.Scheme && a.Port == b.Port) || (a.Scheme == Uri.UriSchemeHttp && a.IsDefaultPort && b.Scheme == Uri.UriSchemeHttps && b.IsDefaultPort));

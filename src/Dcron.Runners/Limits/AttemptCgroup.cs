@@ -5,7 +5,7 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
 {
     private const long PeriodMicroseconds = 100_000;
 
-    /// <summary>The limit that it ran into, for people; null: none.</summary>
+    /// <summary>Describes the limit that the attempt exceeded, or null if it exceeded none.</summary>
     public string? Reached =>
         Happened("memory.events", "oom") ? $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory"
         : Happened("pids.events", "max") ? $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes"
@@ -17,7 +17,7 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         if (limits.Memory > 0)
         {
             Cgroups.Write(folder, "memory.max", $"{limits.Memory}");
-            // Else it would go on in swap, or as a script that has lost one of its steps. Not every kernel has these.
+            // Prevent swapping and kill the whole group on OOM, so that a script cannot continue after losing a step. Some kernels lack these files.
             WriteIfThere("memory.swap.max", "0");
             WriteIfThere("memory.oom.group", "1");
         }

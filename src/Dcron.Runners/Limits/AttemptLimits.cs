@@ -1,14 +1,14 @@
 namespace Dcron.Runners.Limits;
 
-/// <summary>What the processes of each attempt may use on this node: <c>dcron.executor.limits</c>. Zero is no limit.</summary>
-/// <param name="CpuPercent">Of one core.</param>
+/// <summary>Per-attempt resource limits on this node (<c>dcron.executor.limits</c>). Zero means unlimited.</summary>
+/// <param name="CpuPercent">Percentage of one core.</param>
 public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime, int Processes)
 {
     public const string Section = "dcron.executor.limits";
 
     public static readonly AttemptLimits None = new(0, 0, TimeSpan.Zero, 0);
 
-    /// <summary>Where each attempt gets a cgroup; null: rlimits have to do.</summary>
+    /// <summary>The parent of the per-attempt cgroups, or null to fall back to rlimits.</summary>
     public Cgroups? Cgroups { get; init; }
 
     public long CpuSeconds => (long)Math.Ceiling(CpuTime.TotalSeconds);
@@ -18,7 +18,7 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
         [.. new (string Name, long Limit)[] { ("memory", Memory), ("cpu", CpuPercent), ("pids", Processes) }.Where(c => c.Limit > 0).Select(c => c.Name)];
 
     /// <param name="folder">The parent cgroup, <c>auto</c> or <c>off</c>.</param>
-    /// <param name="warn">Told where limits hold less well than they could.</param>
+    /// <param name="warn">Receives a warning if the limits fall back to rlimits.</param>
     public AttemptLimits Open(string folder, Action<string> warn)
     {
         if (Controllers is not [_, ..] controllers) return this;
@@ -41,26 +41,26 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
         return this;
     }
 
-    /// <summary>The limit of memory that the node has to watch over itself, given that of the job.</summary>
+    /// <summary>Returns the memory limit that the node must enforce by monitoring, given the job's own limit.</summary>
     public long? Watched(long? ofJob) => Memory == 0 || Cgroups is not null || ofJob <= Memory ? ofJob : Memory;
 
-    /// <summary>What a shell has to do before it becomes the job.</summary>
+    /// <summary>Shell commands that apply the limits before the job's command starts.</summary>
     /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot raise.</param>
     public IEnumerable<string> Steps(bool keepsLower = false)
     {
-        // It waits for a line, which comes when the node has put it into its cgroup.
+        // Wait for the line that the node sends once the shell is in its cgroup.
         if (Cgroups is not null) yield return "read -r _";
         foreach (var step in Rlimits()) yield return keepsLower ? $"{{ {step} || true; }} 2>/dev/null" : step;
     }
 
     private IEnumerable<string> Rlimits()
     {
-        // At the soft limit comes a signal that says what it was; at the hard one, SIGKILL.
+        // The soft limit sends SIGXCPU, which identifies the cause. The hard limit sends SIGKILL.
         if (CpuSeconds > 0) yield return $"ulimit -t {CpuSeconds + 5} && ulimit -S -t {CpuSeconds}";
         if (Cgroups is not null) yield break;
-        // Not the address space: runtimes reserve far more of it than they use.
+        // Limit the data segment, because runtimes reserve far more address space than they use.
         if (Memory > 0) yield return $"ulimit -d {Memory / 1024}";
-        // Dash has another letter for it.
+        // dash uses -p instead of -u.
         if (Processes > 0) yield return $"{{ ulimit -u {Processes} 2>/dev/null || ulimit -p {Processes}; }}";
     }
 }

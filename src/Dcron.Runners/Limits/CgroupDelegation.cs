@@ -2,10 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Runners.Limits;
 
-/// <summary>
-/// Whether systemd has handed a cgroup over. Root can write the cgroup of any unit, but systemd turns the controllers of an undelegated one
-/// off again at each <c>daemon-reload</c>.
-/// </summary>
+/// <summary>Checks whether systemd has delegated a cgroup. Root can write any unit's cgroup, but systemd disables the controllers of an undelegated one at each <c>daemon-reload</c>.</summary>
 internal static partial class CgroupDelegation
 {
     /// <exception cref="IOException">systemd still manages this cgroup.</exception>

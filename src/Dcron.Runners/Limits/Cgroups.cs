@@ -4,7 +4,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Limits;
 
-/// <summary>A cgroup of version 2 that is the node's to divide: one below it for each attempt.</summary>
+/// <summary>A cgroup v2 directory that the node manages, with one child cgroup per attempt.</summary>
 public sealed class Cgroups
 {
     private const string NodesOwn = "dcrond", AttemptPrefix = "attempt-";
@@ -12,23 +12,23 @@ public sealed class Cgroups
 
     private readonly string folder;
 
-    // What a job left in the background lives on, within its limits, and so long its cgroup cannot go.
+    // Cgroups awaiting removal. One cannot be removed while a job's background processes still run in it.
     private readonly ConcurrentQueue<string> ended;
 
     private Cgroups(string folder) => (this.folder, ended) = (folder, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
 
     public string Folder => folder;
 
-    /// <summary>It is the cgroup that this process was started in, and not one that the settings name.</summary>
+    /// <summary>Whether this is the cgroup that the process started in, rather than a configured one.</summary>
     public bool IsOfThisProcess { get; init; }
 
-    /// <summary>For a shim: one that its node has opened.</summary>
+    /// <summary>Wraps a cgroup that the node has already opened, for use in a shim.</summary>
     public static Cgroups In(string folder) => new(folder);
 
     /// <exception cref="IOException"/>
     public static string OfThisProcess() => Find(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
 
-    /// <param name="memberships">As in /proc/self/cgroup.</param>
+    /// <param name="memberships">The lines of /proc/self/cgroup.</param>
     /// <exception cref="IOException"/>
     public static string Find(IEnumerable<string> memberships)
     {
@@ -46,7 +46,7 @@ public sealed class Cgroups
         if (controllers.Except(File.ReadAllText(offered).Split(' ', '\n')).FirstOrDefault() is { } lacking)
             throw new IOException($"{folder} lacks the controller '{lacking}'");
 
-        // A cgroup that is divided may hold no process itself. One that holds strangers, as a login's does, is not ours to divide.
+        // A cgroup with child cgroups must not contain processes. One with unrelated processes, such as a login session's, must be left alone.
         var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs")).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToList();
         if (!inside.TrueForAll(IsOurs)) throw new IOException($"{folder} contains unrelated processes");
         foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodesOwn)).FullName, "cgroup.procs", $"{pid}");
@@ -55,7 +55,7 @@ public sealed class Cgroups
         return cgroups;
     }
 
-    /// <summary>In one call, and without reserving room first, as the kernel wants it.</summary>
+    /// <summary>Writes the value in one call without preallocation, as the kernel requires.</summary>
     public static void Write(string cgroup, string file, string value)
     {
         using var handle = File.OpenHandle(Path.Combine(cgroup, file), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);

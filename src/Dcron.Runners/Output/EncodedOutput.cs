@@ -4,19 +4,19 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>Takes what somebody writes in an encoding of theirs, in pieces that may end within a character, and adds it to outputs, which hold UTF-8.</summary>
+/// <summary>Converts output from a given encoding to UTF-8 and appends it to the buffers. Chunks may end mid-character.</summary>
 internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] outputs)
 {
-    // UTF-8 goes in as it is: what is wrong with it is shown where it is read.
+    // UTF-8 passes through unchanged. Invalid bytes are replaced when the output is read.
     private readonly Decoder? decoder = encoding is UTF8Encoding ? null : encoding.GetDecoder();
 
-    /// <summary>Gets the same as the outputs.</summary>
+    /// <summary>Receives the same bytes as the buffers.</summary>
     public MarkedLines? Lines { get; init; }
 
-    /// <summary>Reads in place of the encoding.</summary>
+    /// <summary>If set, decodes the output instead of the encoding.</summary>
     public ConsoleText? Console { get; init; }
 
-    /// <summary>Masks before decoding: a secret that is echoed as UTF-8 would be decoded into legible text that the outputs do not recognize.</summary>
+    /// <summary>Masks before decoding. A secret echoed as UTF-8 would otherwise be decoded into legible text that the buffers' mask does not match.</summary>
     public SecretMask? Mask { get; init; }
 
     private SecretMask? MaskIfDecoding => Console is null && decoder is null ? null : Mask;
@@ -30,7 +30,7 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
         else Decode(bytes, flush: false);
     }
 
-    /// <summary>Nothing more comes: a character without its end is shown as one that cannot be read.</summary>
+    /// <summary>Flushes at the end of the output. An incomplete last character becomes a replacement character.</summary>
     public void End()
     {
         if (MaskIfDecoding is { } mask) Convert(mask.End());

@@ -4,17 +4,17 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>Adds one of two streams to an output by whole lines, so that neither breaks into a line of the other. For one thread.</summary>
-/// <param name="mark">What each line begins with.</param>
+/// <summary>Appends one of two streams to a buffer in whole lines, so that the streams never interleave within a line. Not thread-safe.</summary>
+/// <param name="mark">The prefix of each line.</param>
 internal sealed class MarkedLines(OutputBuffer output, string mark)
 {
-    // What never ends its line must not fill the node's memory.
+    // Bounds memory use for output without line breaks.
     private const int LongestHeld = 64 * 1024;
 
     private readonly byte[] beginning = Encoding.UTF8.GetBytes(mark);
     private readonly ArrayBufferWriter<byte> line = new();
 
-    // The output's own mask would not know a secret again that has marks, or lines of the other stream, within it.
+    // Mask here, because the buffer's mask would miss a secret that is split by prefixes or by lines of the other stream.
     private readonly SecretMask? mask = output.NewMask();
 
     public void Append(ReadOnlySpan<byte> utf8) => Split(mask is null ? utf8 : mask.Pass(utf8));

@@ -5,10 +5,7 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>
-/// What the work of one attempt wrote: all of it up to a cap, beyond that its head and its tail. Safe for several writers at once. Holds
-/// no memory until something is written, and never more than the cap.
-/// </summary>
+/// <summary>The output of one attempt. Above the capacity, only the head and tail are kept. Safe for concurrent writers. Memory is allocated on the first write and never exceeds the capacity.</summary>
 public sealed class OutputBuffer
 {
     public const int DefaultCapacity = 256 * 1024;
@@ -26,22 +23,22 @@ public sealed class OutputBuffer
         Capacity = capacity;
     }
 
-    /// <summary>Bytes kept at most.</summary>
+    /// <summary>Maximum number of bytes kept.</summary>
     public int Capacity { get; }
 
     /// <summary>Bytes written so far, kept or not.</summary>
     public long Written => this.kept?.Written ?? 0;
 
-    /// <summary>Bytes left out between head and tail.</summary>
+    /// <summary>Bytes omitted between the head and the tail.</summary>
     public long Cut => this.kept?.Cut ?? 0;
 
-    /// <summary>They get everything that is written, masked and without the cap; null: there are none in this process.</summary>
+    /// <summary>Files that receive the complete masked output, or null if this process writes none.</summary>
     public OutputFiles? Files { get; private set; }
 
-    /// <summary>Gets the same as <see cref="Files"/>, for as long as it is set.</summary>
+    /// <summary>Receives the same bytes as <see cref="Files"/> while it is set.</summary>
     internal OutputSpool? Spool { get; set; }
 
-    /// <summary>To be called before anything is written. A writer then awaits <see cref="OutputFiles.RoomAsync"/> between its pieces.</summary>
+    /// <summary>Call this before the first write. Writers must then await <see cref="OutputFiles.RoomAsync"/> between chunks.</summary>
     internal void StreamTo(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
         if (files.Count > 0) Files = new OutputFiles(files, clock);
@@ -53,13 +50,13 @@ public sealed class OutputBuffer
         else lock (masking) Keep(masking.Pass(bytes));
     }
 
-    /// <summary>What is written from now on is masked before it is kept: so no reader, and no cut, ever meets a part of a secret.</summary>
+    /// <summary>Masks later writes before they are stored, so that neither reading nor truncation can expose part of a secret.</summary>
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
-    /// <summary>For a writer that changes what it passes on; null: nothing is masked.</summary>
+    /// <summary>Returns a separate mask for a writer that transforms its output, or null if nothing is masked.</summary>
     internal SecretMask? NewMask() => mask?.Anew();
 
-    /// <summary>The work writes no more.</summary>
+    /// <summary>Flushes the mask after the last write.</summary>
     internal void EndMasking()
     {
         if (mask is not { } masking) return;
@@ -82,29 +79,26 @@ public sealed class OutputBuffer
         return Interlocked.CompareExchange(ref this.kept, fresh, null) ?? fresh;
     }
 
-    /// <summary>What a replica that has everything before this offset lacks: a piece of the head, and one of the tail.</summary>
+    /// <summary>Returns the head and tail chunks that a replica lacks if it has everything before this offset.</summary>
     internal IReadOnlyList<(long Offset, byte[] Bytes)> Since(long offset) => Volatile.Read(ref this.kept)?.Since(offset) ?? [];
 
-    /// <summary>Takes a piece from <see cref="Since"/> of a buffer with the same capacity. It is masked already.</summary>
+    /// <summary>Appends an already masked chunk from <see cref="Since"/> of a buffer with the same capacity.</summary>
     internal void Replicate(long offset, ReadOnlySpan<byte> bytes) => Storage().AppendAt(offset, bytes);
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>
-    /// The output as text that any store can keep: bytes that are no UTF-8 are replaced, control characters other than tab and line ends
-    /// are shown as their pictures (NUL as &#x2400;), and a line says where and how much was cut. No character is split by the cut.
-    /// </summary>
+    /// <summary>The output as text that any store accepts. Invalid UTF-8 is replaced, and control characters other than tab and line ends become Unicode control pictures (NUL as &#x2400;). A marker line shows the truncation, which never splits a character.</summary>
     public string ToText() => Printable(ToPlainText());
 
-    /// <summary>The same with its control characters.</summary>
+    /// <summary>Like <see cref="ToText"/>, but keeps control characters.</summary>
     public string ToPlainText() => this.kept?.ToText() ?? "";
 
-    /// <summary>What was written from a byte on, as far as it is kept; null: nothing yet.</summary>
-    /// <param name="most">Bytes at most; at least four.</param>
-    /// <param name="ended">Nothing more will be written: a last character without its end is shown as it is.</param>
+    /// <summary>Returns the retained output from this offset, or null if there is none yet.</summary>
+    /// <param name="most">Maximum number of bytes. Must be at least 4.</param>
+    /// <param name="ended">Whether the output is complete, so that an incomplete last character is included.</param>
     public OutputPart? Read(long offset, int most, bool ended) => Volatile.Read(ref this.kept)?.Read(offset, most, ended);
 
-    /// <summary>The bytes: a head, and behind it a ring that holds the tail. Until the ring turns, the two are simply one array.</summary>
+    /// <summary>One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.</summary>
     private sealed class Kept(int capacity)
     {
         private readonly Lock gate = new();
@@ -144,7 +138,7 @@ public sealed class OutputBuffer
             }
         }
 
-        // A gap is followed by a whole ring, so nothing stale remains.
+        // A gap is always followed by a full ring of data, so no stale bytes remain.
         public void AppendAt(long offset, ReadOnlySpan<byte> bytes)
         {
             lock (gate)
@@ -235,8 +229,8 @@ public sealed class OutputBuffer
         }
     }
 
-    // PostgreSQL cannot store U+0000, and a terminal should not obey what some job printed.
-    /// <summary>Shows control characters as their pictures, as <see cref="ToText"/> does.</summary>
+    // PostgreSQL cannot store U+0000, and terminals must not execute escape sequences from job output.
+    /// <summary>Replaces control characters with Unicode control pictures, as <see cref="ToText"/> does.</summary>
     public static string Printable(string text) => !text.AsSpan().ContainsAny(Unprintable)
         ? text
         : string.Create(text.Length, text, static (to, from) =>

@@ -5,18 +5,15 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>
-/// A file that an attempt's output is copied to. The node checks its folder against the policy. Its creator, possibly a shim
-/// without the policy, verifies that it is in the folder that was checked.
-/// </summary>
-/// <param name="Folder">As the job names it.</param>
-/// <param name="FullPath">Through the links in <paramref name="Folder"/>, if it has any.</param>
-/// <param name="RealFolder">Where the folder was when the policy allowed it.</param>
+/// <summary>A file that receives a copy of an attempt's output. The node checks its directory against the policy. The process that creates it, possibly a shim without the policy, verifies that it is still the same directory.</summary>
+/// <param name="Folder">The directory as specified in the job.</param>
+/// <param name="FullPath">The file's path, with symbolic links in <paramref name="Folder"/> unresolved.</param>
+/// <param name="RealFolder">The resolved directory at the time of the policy check.</param>
 public sealed record OutputFile(JobId Job, string Folder, string FullPath, string RealFolder)
 {
     public const string LimitKey = "dcron.executor.output-file-limit";
 
-    /// <summary>Bytes of output at most; 0: no limit.</summary>
+    /// <summary>Maximum bytes of output, or 0 for no limit.</summary>
     public long Limit { get; init; }
 
     /// <inheritdoc cref="OutputCopy.BodyOnly"/>
@@ -28,10 +25,10 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     /// <inheritdoc cref="ExecutionPolicy.CompleteOutputFiles"/>
     public bool AppearsComplete { get; init; }
 
-    /// <summary>Where it is written while it must not be seen. Programs that collect <c>*.log</c> or visible files ignore this name.</summary>
+    /// <summary>The temporary path of an incomplete file. Programs that collect <c>*.log</c> or visible files ignore it.</summary>
     internal string PartPath => Path.Combine(Path.GetDirectoryName(FullPath)!, $".{Path.GetFileNameWithoutExtension(FullPath)}.tmp");
 
-    /// <summary>Null: the node's account.</summary>
+    /// <summary>The file's owner, or null for the node's account.</summary>
     public (uint User, uint Group)? Owner { get; init; }
 
     /// <summary>Tests replace it with a disk that is full, slow or hung.</summary>
@@ -66,7 +63,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         var folder = Path.GetDirectoryName(path)!;
         if (RealPath.Of(folder) != RealFolder) throw FolderReplaced();
         Directory.CreateDirectory(folder);
-        // A job knows this name, and may have left a link under it.
+        // A job can predict this name and may have planted a symbolic link there.
         File.Delete(path);
         var options = new FileStreamOptions
         {
@@ -76,7 +73,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         var stream = new FileStream(path, options);
         try
         {
-            // A process of the job may have replaced the folder by a link in between.
+            // A job's process may have replaced the directory with a link since the check.
             if (!IsAt(path, stream)) throw FolderReplaced();
             if (Owner is var (user, group) && LibC.fchown((int)stream.SafeFileHandle.DangerousGetHandle(), user, group) != 0)
                 throw new IOException($"the owner of '{path}' cannot be changed to the user with ID {user}");
@@ -89,7 +86,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         }
     }
 
-    /// <summary>Whether the open file has this name in the checked folder. A file system that ignores case may report another spelling.</summary>
+    /// <summary>Whether the open file has this name in the checked directory. Ignores case, as some file systems do.</summary>
     internal bool IsAt(string path, FileStream stream) => File.Exists(path)
         && (SmallFile.PathOf(stream.SafeFileHandle) is not { } real
             || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase));
@@ -100,7 +97,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         !OperatingSystem.IsWindows() && Account.NodeIsRoot && Account.Find(user) is { } account ? (account.Uid, account.Gid) : null;
 }
 
-/// <summary>How the copy to an <see cref="OutputFile"/> ended.</summary>
-/// <param name="Folder">As the job names it.</param>
-/// <param name="Failure">Why the file is missing or incomplete; null: it has the whole output.</param>
+/// <summary>The result of writing an <see cref="OutputFile"/>.</summary>
+/// <param name="Folder">The directory as specified in the job.</param>
+/// <param name="Failure">Why the file is missing or incomplete, or null if it has the whole output.</param>
 public sealed record OutputFileResult(string Folder, string FullPath, string? Failure);

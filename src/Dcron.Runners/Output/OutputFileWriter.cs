@@ -65,7 +65,7 @@ internal sealed class OutputFileWriter
         }
     }
 
-    /// <summary>Makes room for what an ended command has left in its pipes, which are read only briefly.</summary>
+    /// <summary>Raises the buffer limit for the output left in an exited command's pipes, which are read only briefly.</summary>
     public void ExpectRest()
     {
         lock (gate)
@@ -119,7 +119,7 @@ internal sealed class OutputFileWriter
         return true;
     }, abandoned.Token);
 
-    /// <returns>What has arrived; empty: nothing more will.</returns>
+    /// <returns>The pending output. Empty once the writer is closed and drained.</returns>
     private async Task<ArrayBufferWriter<byte>> SwapAsync(ArrayBufferWriter<byte> used)
     {
         Task more;
@@ -134,7 +134,7 @@ internal sealed class OutputFileWriter
         }
     }
 
-    /// <summary>The first end counts.</summary>
+    /// <summary>Ends the copy. Only the first call has an effect.</summary>
     private void End(string? why)
     {
         lock (gate)
@@ -170,7 +170,7 @@ internal sealed class OutputFileWriter
         if (path != File.FullPath) System.IO.File.Move(path, File.FullPath, overwrite: true);
     }
 
-    // Somebody has moved or deleted the file, as a script that collects finished files would. The open handle still has all of it.
+    // The file was moved or deleted, for example by a script that collects finished files. Recreate it from the open handle.
     private void WriteAgain()
     {
         using var removed = stream!;

@@ -11,11 +11,11 @@ public sealed class OutputFiles
     internal OutputFiles(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
         this.files = files;
-        // Copies to one folder are one file, and the last decides what it holds.
+        // Copies to the same directory share one file, and the last one's options apply.
         writers = [.. files.GroupBy(file => file.RealFolder).Select(same => new OutputFileWriter(same.Last(), clock))];
     }
 
-    /// <summary>What is appended meanwhile is left out of the files that take only the body of an HTTP response.</summary>
+    /// <summary>While true, appended text is omitted from files that hold only the HTTP response body.</summary>
     internal bool IsInStatusLine { get; set; }
 
     /// <summary>Writes the file of an attempt that has ended without streaming its output.</summary>
@@ -27,7 +27,7 @@ public sealed class OutputFiles
         return (await only.CloseAsync(hurry))[0];
     }
 
-    /// <summary>Writes the rest, and gives up on a file system that does not respond. Never throws.</summary>
+    /// <summary>Flushes and closes the files, with a timeout for an unresponsive file system. Never throws.</summary>
     /// <param name="hurry">Shortens the wait to a second.</param>
     public async Task<IReadOnlyList<OutputFileResult>> CloseAsync(CancellationToken hurry)
     {

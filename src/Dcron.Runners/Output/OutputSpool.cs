@@ -3,8 +3,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>All output of a command until it is mailed: in memory at first, then in a temporary file without a name. Thread-safe.</summary>
-/// <param name="limit">Bytes at most; 0: no limit.</param>
+/// <summary>Holds a command's complete output until it is mailed, first in memory and then in an unlinked temporary file. Thread-safe.</summary>
+/// <param name="limit">Maximum bytes, or 0 for no limit.</param>
 internal sealed class OutputSpool(long limit) : IDisposable
 {
     private const int InMemory = 256 * 1024;
@@ -41,7 +41,7 @@ internal sealed class OutputSpool(long limit) : IDisposable
         }
     }
 
-    /// <summary>After the last <see cref="Append"/>.</summary>
+    /// <summary>Call this after the last <see cref="Append"/>.</summary>
     public async Task CopyToAsync(Stream to, CancellationToken cancel)
     {
         foreach (var part in new Stream?[] { head, rest }.OfType<Stream>())

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>Takes the piece of a character off the end or the start of UTF-8 bytes that were cut somewhere.</summary>
+/// <summary>Trims partial characters from the edges of truncated UTF-8.</summary>
 public static class Utf8Edges
 {
-    /// <summary>Drops a last character whose end is missing. Bytes that are no UTF-8 at all stay.</summary>
+    /// <summary>Drops an incomplete last character. Invalid bytes are kept.</summary>
     public static ReadOnlySpan<byte> TrimEnd(ReadOnlySpan<byte> bytes)
     {
         for (var back = 1; back <= Math.Min(3, bytes.Length); back++)

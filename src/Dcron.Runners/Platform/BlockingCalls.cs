@@ -2,16 +2,13 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Makes the calls of an attempt that cannot be cancelled and may never return, such as a lookup on an unresponsive NFS mount or LDAP server.
-/// They run outside the thread pool, so a blocked call delays no other job, and a stopped attempt ends without it.
-/// </summary>
+/// <summary>Runs calls that cannot be canceled and may never return, such as a lookup on an unresponsive NFS mount or LDAP server. They run outside the thread pool, so a blocked call delays no other job and a stopped attempt can abandon it.</summary>
 public static class BlockingCalls
 {
     /// <summary>How long a call may continue after its attempt was stopped.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    /// <summary>Per job. Each abandoned call holds a thread, and a frequent job would otherwise exhaust the node's threads.</summary>
+    /// <summary>Limit per job. Each abandoned call holds a thread, so a frequent job could otherwise exhaust the node's threads.</summary>
     public const int MaxAbandoned = 8;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
@@ -55,7 +52,7 @@ public static class BlockingCalls
         return false;
     }
 
-    /// <summary>Makes a call that nobody waits for. It must not throw.</summary>
+    /// <summary>Runs a fire-and-forget call, which must not throw.</summary>
     internal static void Enqueue(Action call)
     {
         lock (Waiting)

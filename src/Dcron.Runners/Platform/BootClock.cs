@@ -2,17 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>A clock that only goes forward and also counts the time a machine was suspended. For measuring, not for telling the time.</summary>
+/// <summary>A monotonic clock that keeps counting while the machine is suspended. It measures only elapsed time.</summary>
 public interface IBootClock
 {
     /// <summary>Milliseconds since an instant that is fixed until the machine restarts.</summary>
     long Milliseconds { get; }
 }
 
-/// <summary>
-/// The operating system's clock since boot. Neither <see cref="Environment.TickCount64"/> nor <see cref="TimeProvider.GetTimestamp"/> will
-/// do: on Linux and macOS they stand still during suspend, and a node that slept would believe its warrant to be fresh.
-/// </summary>
+/// <summary>The operating system's time since boot. <see cref="Environment.TickCount64"/> and <see cref="TimeProvider.GetTimestamp"/> stop during suspend on Linux and macOS, so a resumed node would consider its execution lease still valid.</summary>
 public sealed partial class BootClock : IBootClock
 {
     public long Milliseconds =>

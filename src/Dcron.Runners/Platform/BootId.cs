@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Tells one start of the machine from another: what a file says of processes, and the last that was written to it, holds within one only.</summary>
+/// <summary>Identifies the current boot. Process ids in a file, and the file's latest writes, are reliable only within one boot.</summary>
 public static class BootId
 {
     private const string LinuxPath = "/proc/sys/kernel/random/boot_id";
 
-    // Where the system gives no id, the instant of the boot stands for it; it moves a little whenever the clock is set.
+    // Without a kernel boot id, the boot time is used instead. It shifts slightly whenever the clock is set.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(30);
 
     public static string Current(TimeProvider clock, IBootClock bootClock, Unix? unix = null) =>

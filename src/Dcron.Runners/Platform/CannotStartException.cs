@@ -1,4 +1,4 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>A process could not be started; the message says which thing was in the way, as a sentence for people.</summary>
+/// <summary>A process could not be started. The message gives the cause for the user.</summary>
 internal sealed class CannotStartException(string message, Exception? inner = null) : Exception(message, inner);

@@ -8,8 +8,8 @@ public static unsafe partial class CommandCalls
 {
     private const int Interrupted = 4; // EINTR
 
-    /// <summary>The runtime would take a shared <c>flock</c>, which any user who can read the file could deny.</summary>
-    /// <returns>Null: the file does not exist.</returns>
+    /// <summary>Opens a file without the runtime's shared <c>flock</c>, which any user who can read the file could block.</summary>
+    /// <returns>Null if the file does not exist.</returns>
     public static SafeFileHandle? OpenUnlocked(string path)
     {
         const int closeOnExec = 0x80000;
@@ -39,7 +39,7 @@ public static unsafe partial class CommandCalls
         }
     }
 
-    /// <returns>Null: there is no such group.</returns>
+    /// <returns>Null if the group does not exist.</returns>
     public static uint? FindGroup(string name)
     {
         const int size = 64 * 1024, idOffset = 16; // gr_gid

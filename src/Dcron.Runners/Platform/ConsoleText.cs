@@ -4,10 +4,7 @@ using System.Text.Unicode;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Output on Windows whose encoding the job does not name: cmd.exe and PowerShell write the console's code page, and newer programs that they start
-/// write UTF-8 in between. A line that is no UTF-8 is taken to be in the code page.
-/// </summary>
+/// <summary>Decodes Windows output when the job specifies no encoding. cmd.exe and PowerShell write the console's code page, but programs that they start may write UTF-8. A line that is not valid UTF-8 is decoded with the code page.</summary>
 internal sealed class ConsoleText(Encoding codePage)
 {
     private readonly Decoder decoder = codePage.GetDecoder();
@@ -15,10 +12,10 @@ internal sealed class ConsoleText(Encoding codePage)
     private char[] text = [];
     private bool isInCodePage;
 
-    /// <summary>Null: the console speaks UTF-8 itself.</summary>
+    /// <summary>Null if the console uses UTF-8.</summary>
     public static Encoding? CodePage => CodePagesEncodingProvider.Instance.GetEncoding(Kernel32.GetOEMCP());
 
-    /// <summary>The next piece, which may end within a character, as UTF-8.</summary>
+    /// <summary>Converts the next chunk, which may end mid-character, to UTF-8.</summary>
     public byte[] Read(ReadOnlySpan<byte> piece, bool isLast)
     {
         ReadOnlySpan<byte> rest = [.. begun, .. piece];

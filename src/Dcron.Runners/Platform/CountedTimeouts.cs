@@ -5,7 +5,7 @@ internal static class CountedTimeouts
 {
     private const int Ticks = 20;
 
-    /// <summary>Completes when the task has ended in any way, or the time is up.</summary>
+    /// <summary>Completes when the task ends, even with an error, or when the timeout expires.</summary>
     public static async Task WaitCountedAsync(this Task task, TimeSpan timeout, TimeProvider clock)
     {
         if (task.IsCompleted) return;

@@ -3,10 +3,7 @@ using System.Text;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// A private directory on a memory file system that stands in for <paramref name="folder"/> while its disk is full or read-only. It survives
-/// a restart of the node, but not a reboot. It is created on demand, and only the owner of the folder's lock uses it. Thread-safe.
-/// </summary>
+/// <summary>A private directory on a memory file system that replaces <paramref name="folder"/> while its disk is full or read-only. It survives a node restart but not a reboot. It is created on demand and used only by the holder of the directory's lock. Thread-safe.</summary>
 public sealed class FallbackFolder(string folder)
 {
     private const string SharedMemory = "/dev/shm";
@@ -18,10 +15,10 @@ public sealed class FallbackFolder(string folder)
     private string? found;
     private bool hasSearched;
 
-    /// <summary>The directory that contains it. Other users may write there.</summary>
+    /// <summary>The parent directory, which other users may be able to write to.</summary>
     public string Parent { get; init; } = Directory.Exists(SharedMemory) ? SharedMemory : Path.GetTempPath();
 
-    /// <summary>Null: it has not been needed since the boot.</summary>
+    /// <summary>Returns null if the directory has not been created since boot.</summary>
     public string? Find()
     {
         lock (Gate)
@@ -44,13 +41,13 @@ public sealed class FallbackFolder(string folder)
         }
     }
 
-    /// <summary>The latest version of a file of the folder: the path itself, or its copy here.</summary>
+    /// <summary>Returns the path of a file's newest version: the original or its fallback copy.</summary>
     public string Latest(string path) =>
         CopyOf(path) is { } copy && File.Exists(copy) && File.GetLastWriteTimeUtc(copy) >= File.GetLastWriteTimeUtc(path) ? copy : path;
 
-    /// <summary>Writes a file of the folder, or else a copy here.</summary>
+    /// <summary>Writes a file, or a fallback copy if that fails.</summary>
     /// <param name="write">Replaces the file at the given path.</param>
-    /// <returns>Why the copy was needed; null: it was not.</returns>
+    /// <returns>The error that made the copy necessary, or null if the original was written.</returns>
     /// <exception cref="IOException">Neither could be written.</exception>
     public string? Write(string path, Action<string> write)
     {
@@ -83,7 +80,7 @@ public sealed class FallbackFolder(string folder)
         }
     }
 
-    /// <summary>Takes the exclusive lock of a file, also on a read-only disk if the file exists.</summary>
+    /// <summary>Takes an exclusive lock on a file. This works on a read-only disk if the file exists.</summary>
     /// <exception cref="IOException">Another process holds it, or it cannot be created.</exception>
     public static FileStream TakeLock(string path)
     {
@@ -106,7 +103,7 @@ public sealed class FallbackFolder(string folder)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // An outdated copy must not pass for the latest version.
+            // An outdated copy must not be mistaken for the latest version.
             if (CopyOf(path) is { } copy) File.Delete(copy);
             throw new IOException($"{cause.Message.TrimEnd('.')}. A copy in {Parent} failed too: {e.Message}", cause);
         }

@@ -3,15 +3,15 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The open file limit of the node and its shim, and its use. The runtime aborts the process when it cannot get a descriptor itself.</summary>
+/// <summary>Measures open files against the limit, for the node and its shim. The runtime aborts the process if it cannot get a descriptor.</summary>
 public static class FileDescriptors
 {
     private const string LimitLine = "Max open files", TableLine = "FDSize:";
 
-    /// <summary>Null: the limit cannot be reached, or the system has no /proc. The limit is read each time, since prlimit can change it.</summary>
+    /// <summary>Returns null if the limit is not at risk or the system has no /proc. The limit is read each time, because prlimit can change it.</summary>
     public static OpenFiles? Measure(long needed) => Measure(needed, "self");
 
-    /// <summary>Of whichever has less to spare: this process, or the shim that holds the pipes of its commands.</summary>
+    /// <summary>Measures this process and the shim that holds its commands' pipes, and returns the one with fewer free descriptors.</summary>
     public static OpenFiles? MeasureWith(int? shim, long needed) =>
         (Measure(needed), shim is null ? null : Measure(needed, $"{shim}")) switch
         {
@@ -35,7 +35,7 @@ public static class FileDescriptors
         }
     }
 
-    // No more descriptors are open than that. Counting them takes a system call for each.
+    // A cheap upper bound on the open descriptors. Counting them costs one system call each.
     private static long TableSize(string process) =>
         File.ReadLines($"/proc/{process}/status").FirstOrDefault(line => line.StartsWith(TableLine, StringComparison.Ordinal)) is { } found
             ? long.Parse(found.AsSpan(TableLine.Length), CultureInfo.InvariantCulture)

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Dcron.Runners.Platform;
 
 /// <summary>The result of stat(2). .NET exposes neither owner, inode nor link count.</summary>
-/// <param name="Modified">Since 1970, in nanoseconds. So is <paramref name="Changed"/>.</param>
+/// <param name="Modified">Nanoseconds since 1970, like <paramref name="Changed"/>.</param>
 public sealed partial record FileStatus(long Device, long Inode, int Mode, int Links, uint Owner, long Size, long Modified, long Changed)
 {
     private const int TypeMask = 0xF000;
@@ -20,7 +20,7 @@ public sealed partial record FileStatus(long Device, long Inode, int Mode, int L
 
     private static bool IsX64 => RuntimeInformation.ProcessArchitecture == Architecture.X64;
 
-    /// <summary>Null: it does not exist.</summary>
+    /// <summary>Returns null if the file does not exist.</summary>
     /// <exception cref="IOException"/>
     public static FileStatus? Of(string path, bool followLinks = true)
     {
@@ -64,7 +64,7 @@ public sealed partial record FileStatus(long Device, long Inode, int Mode, int L
 
     private static long TimeAt(ReadOnlySpan<byte> stat, int offset) => unchecked((At<long>(stat, offset) * 1_000_000_000) + At<long>(stat, offset + 8));
 
-    // newfstatat by its number, because glibc exports no stat functions before 2.33.
+    // Calls newfstatat by syscall number, because glibc exports no stat functions before 2.33.
     private static int LinuxStat(int folder, string path, Span<byte> stat, int flags) => (int)syscall(IsX64 ? 262 : 79, folder, path, stat, flags);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The calls into 64-bit Windows that processes need. Those that return a BOOL return it as a number, for <see cref="Check"/>.</summary>
+/// <summary>Process APIs of 64-bit Windows. BOOL results are returned as integers, for <see cref="Check"/>.</summary>
 internal static unsafe partial class Kernel32
 {
     /// <exception cref="Win32Exception"/>
