@@ -47,9 +47,12 @@ internal static class Redirects
     }
 
     // An upgrade from HTTP to HTTPS on the default ports counts as the same server.
-    private static bool IsSameServer(Uri a, Uri b) =>
-        a.IdnHost.Equals(b.IdnHost, StringComparison.OrdinalIgnoreCase)
-        && ((a.Scheme == b.Scheme && a.Port == b.Port) || (a.Scheme == Uri.UriSchemeHttp && a.IsDefaultPort && b.Scheme == Uri.UriSchemeHttps && b.IsDefaultPort));
+    private static bool IsSameServer(Uri a, Uri b)
+    {
+        if (!a.IdnHost.Equals(b.IdnHost, StringComparison.OrdinalIgnoreCase)) return false;
+        if (a.Scheme == b.Scheme && a.Port == b.Port) return true;
+        return a.Scheme == Uri.UriSchemeHttp && a.IsDefaultPort && b.Scheme == Uri.UriSchemeHttps && b.IsDefaultPort;
+    }
 
     private static List<string> LeaveSecrets(HttpRequestMessage request)
     {

@@ -6,10 +6,15 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
     private const long PeriodMicroseconds = 100_000;
 
     /// <summary>Describes the limit that the attempt exceeded, or null if it exceeded none.</summary>
-    public string? Reached =>
-        Happened("memory.events", "oom") ? $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory"
-        : Happened("pids.events", "max") ? $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes"
-        : null;
+    public string? Reached
+    {
+        get
+        {
+            if (Happened("memory.events", "oom")) return $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory";
+            if (Happened("pids.events", "max")) return $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes";
+            return null;
+        }
+    }
 
     public void Take(int pid)
     {

@@ -12,11 +12,16 @@ public interface IBootClock
 /// <summary>The operating system's time since boot. <see cref="Environment.TickCount64"/> and <see cref="TimeProvider.GetTimestamp"/> stop during suspend on Linux and macOS, so a resumed node would consider its execution lease still valid.</summary>
 public sealed partial class BootClock : IBootClock
 {
-    public long Milliseconds =>
-        OperatingSystem.IsLinux() ? Linux()
-        : OperatingSystem.IsMacOS() ? (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000)
-        : OperatingSystem.IsWindows() ? (long)GetTickCount64()
-        : throw new PlatformNotSupportedException("This operating system has no supported clock that keeps counting during suspend.");
+    public long Milliseconds
+    {
+        get
+        {
+            if (OperatingSystem.IsLinux()) return Linux();
+            if (OperatingSystem.IsMacOS()) return (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000);
+            if (OperatingSystem.IsWindows()) return (long)GetTickCount64();
+            throw new PlatformNotSupportedException("This operating system has no supported clock that keeps counting during suspend.");
+        }
+    }
 
     private const int LinuxBootTime = 7;
     private const int MacMonotonicRaw = 4; // mach_continuous_time
