@@ -5,13 +5,10 @@ using Microsoft.AspNetCore.Components.Web.Virtualization;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>
-/// The jobs that one browser looks at. What is said of each is always the latest; their places change less often than they could, and hardly at
-/// all while somebody reaches for one of them.
-/// </summary>
+/// <summary>The job list of one browser. Row contents are always current, but reordering is throttled, and nearly stops while the user interacts with the list.</summary>
 internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, TimeProvider clock)
 {
-    /// <summary>Drawn with the page itself, before any browser says how much of the list it has room for.</summary>
+    /// <summary>The number of rows rendered with the page, before the browser reports its viewport size.</summary>
     public const int First = 40;
 
     /// <summary>A state that the read model does not know, because it depends on the nodes.</summary>
@@ -24,19 +21,19 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     private JobQuery selection = JobQuery.All;
     private long ordered;
 
-    // Null without plain crontab lines: then only the visible part of the list has to be sorted.
+    // Null if there are no per-node crontab lines. Only the visible part of the list must then be sorted.
     private List<JobListRow>? grouped;
 
     public JobQuery Query { get; private set; } = JobQuery.All;
 
     public IReadOnlyList<JobListRow> Top { get; private set; } = [];
 
-    /// <summary>How many jobs the query finds.</summary>
+    /// <summary>The number of jobs that match the query.</summary>
     public int Total { get; private set; }
 
     public int RowCount => grouped?.Count ?? Total;
 
-    /// <summary>Nobody should have to aim at a row that moves.</summary>
+    /// <summary>Set while the user interacts with the list, so that rows do not move under the pointer.</summary>
     public bool Held { get; set; }
 
     public void Show(JobQuery query)
@@ -52,25 +49,25 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
         Arrange();
     }
 
-    /// <summary>Takes over the places of the latest picture when it is time to. True: they may have changed.</summary>
+    /// <summary>Reorders the rows from the latest read model if that is due. Returns true if the order may have changed.</summary>
     public bool Follow()
     {
         var latest = jobs.Current;
-        // To find the places of a hundred thousand jobs takes some milliseconds, for each who looks.
+        // Sorting 100,000 jobs takes several milliseconds per viewer.
         var pace = !order.Complete ? TimeSpan.Zero : Held ? PaceWhenHeld : TimeSpan.FromSeconds(latest.Count / 50_000d);
-        // A job can begin to fail without a change of its own, when its node goes.
+        // Reorder even if the read model is unchanged, because a job can start failing when its node goes down.
         if (clock.GetElapsedTime(ordered) < pace + TimeSpan.FromSeconds(latest.Version == order.Version ? 2 : 0)) return false;
         Order();
         return true;
     }
 
-    /// <summary>As it is now; as it was, where it has been deleted since.</summary>
+    /// <summary>Updates the row's jobs from the read model. A deleted job keeps its last known state.</summary>
     public JobListRow Latest(JobListRow row) => row with { Jobs = [.. row.Jobs.Select(job => jobs.Current.Find(job.Definition.Name) ?? job)] };
 
-    /// <summary>Every job that the query finds, now.</summary>
+    /// <summary>All jobs that currently match the query.</summary>
     public IReadOnlyList<JobView> All() => Total == 0 ? [] : jobs.Current.Select(selection, 0, int.MaxValue).Items;
 
-    /// <summary>Those after <see cref="Top"/>.</summary>
+    /// <summary>Provides the virtualized rows that follow <see cref="Top"/>.</summary>
     public ValueTask<ItemsProviderResult<JobListRow>> RestAsync(ItemsProviderRequest request)
     {
         var rest = Math.Max(0, RowCount - First);

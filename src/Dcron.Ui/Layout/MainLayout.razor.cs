@@ -8,7 +8,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>What surrounds every page: search, the way to the other pages, colours, the zone of times, keys.</summary>
+/// <summary>The frame of every page: search, navigation, theme, time zone and keyboard shortcuts.</summary>
 public sealed partial class MainLayout : IDisposable
 {
     private static readonly (string Choice, string Words)[] Themes = [("system", "System"), ("light", "Light"), ("dark", "Dark")];
@@ -42,7 +42,7 @@ public sealed partial class MainLayout : IDisposable
 
     protected override void OnInitialized() => (theme, dark) = (Viewer.Theme, Viewer.Dark);
 
-    // A page that failed must not keep the next one from being shown.
+    // Reset the error boundary, so that a failed page does not block the next one.
     protected override void OnParametersSet() => boundary?.Recover();
 
     protected override async Task OnAfterRenderAsync(bool firstRender)

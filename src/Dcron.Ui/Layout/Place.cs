@@ -3,9 +3,9 @@ using MudBlazor;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>An entry of the sidebar. Its shortcut is <c>g</c> and its first letter.</summary>
-/// <param name="Tabs">The first is where the entry leads.</param>
-/// <param name="Others">Pages and actions that only links and search lead to.</param>
+/// <summary>A sidebar entry. Its shortcut is <c>g</c> followed by its first letter.</summary>
+/// <param name="Tabs">The sidebar entry links to the first tab.</param>
+/// <param name="Others">Pages and actions that are reachable only through links and search.</param>
 internal sealed record Place(string Name, string Icon, PageLink[] Tabs, params PageLink[] Others)
 {
     public static readonly IReadOnlyList<Place> All =
@@ -34,7 +34,7 @@ internal sealed record Place(string Name, string Icon, PageLink[] Tabs, params P
 
     public IEnumerable<PageLink> Pages => Tabs.Concat(Others);
 
-    /// <param name="path">Below the base address, without the query.</param>
+    /// <param name="path">The path relative to the base URL, without the query.</param>
     public static Place? Of(string path) =>
         All.FirstOrDefault(place => place.Pages.Any(page => page.Address == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)));
 }

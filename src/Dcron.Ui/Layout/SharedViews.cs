@@ -9,12 +9,12 @@ using Dcron.Ui.Now;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>What many pages look at together is shared only among callers who see the same, and is read through their <see cref="CallerView"/>.</summary>
+/// <summary>Shares page data among callers with the same visibility. The data is read through their <see cref="CallerView"/>.</summary>
 internal sealed class SharedViews(CallerViews sights, HealthReader health, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
 {
     private readonly ConditionalWeakTable<CallerView, Views> bySight = [];
 
-    /// <summary>Those of the caller whose page has these services.</summary>
+    /// <summary>The views of the caller that owns this service scope.</summary>
     public static Views Of(IServiceProvider page) => page.GetRequiredService<SharedViews>().Of(page.GetRequiredService<CallerContext>().Demand(Right.See));
 
     private Views Of(Caller caller) => bySight.GetValue(sights.Of(caller), sight =>

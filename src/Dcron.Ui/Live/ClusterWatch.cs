@@ -9,32 +9,32 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Ui.Live;
 
-/// <summary>The cluster as the pages of this node show it. Asked for again when an update tells that it has changed, once for all who look.</summary>
+/// <summary>The cluster state that this node's pages share. It is reloaded when an update reports a change.</summary>
 internal sealed class ClusterWatch(
     IDcronClient client, Func<CancellationToken, Task<HealthReport>> readHealth, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log)
     : SharedWatch(clock, log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
-    // No update reports pauses or findings.
+    // Polling is also needed, because no update reports pauses or findings.
     private static readonly TimeSpan Anew = TimeSpan.FromSeconds(5);
 
-    /// <summary>False: who look are limited to labels, so a job that they do not see may well be there.</summary>
+    /// <summary>False if the viewers are restricted by labels, so that an invisible job may still exist.</summary>
     public required bool SeesAllJobs { get; init; }
 
-    /// <summary>As last heard; null: not heard yet.</summary>
+    /// <summary>The last known state, or null before the first response.</summary>
     public ClusterView? Current { get; private set; }
 
-    /// <summary>Null: not read yet.</summary>
+    /// <summary>Null before the first response.</summary>
     public HealthReport? Health { get; private set; }
 
-    /// <summary>Why nobody could be asked; null: somebody could.</summary>
+    /// <summary>Why no scheduler responded, or null if the last request succeeded.</summary>
     public string? Problem { get; private set; }
 
     public JobBlockers BlockersOf(JobReadModel picture, DateTimeOffset now) =>
         picture.Complete ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || picture.Find(job) is not null, now) : JobBlockers.None;
 
-    /// <summary>For whoever has just changed something of which no update tells.</summary>
+    /// <summary>Reloads immediately. Call it after a change that publishes no update.</summary>
     public Task LookAsync() => AskAsync(CancellationToken.None);
 
     protected override async Task FollowAsync(CancellationToken ended)

@@ -2,10 +2,10 @@ using Dcron.Actors.Projection;
 
 namespace Dcron.Ui.Live;
 
-/// <summary>Tells whoever shows jobs that there is a new picture of them, as fast as it can be drawn and no faster.</summary>
+/// <summary>Notifies components of new read model versions, no faster than they can render.</summary>
 internal static class ReadModelWatch
 {
-    /// <summary>Until what is returned is disposed of.</summary>
+    /// <summary>Subscribes until the result is disposed.</summary>
     public static IDisposable Watch(this IJobProjection jobs, Func<Task> changed)
     {
         var ended = new CancellationTokenSource();
@@ -13,7 +13,7 @@ internal static class ReadModelWatch
         return new Follower(ended);
     }
 
-    /// <summary>Several subscriptions that end together.</summary>
+    /// <summary>Combines two subscriptions into one.</summary>
     public static IDisposable And(this IDisposable one, IDisposable other) => new Both(one, other);
 
     private static async Task FollowAsync(IJobProjection jobs, Func<Task> changed, CancellationToken ended)
@@ -24,7 +24,7 @@ internal static class ReadModelWatch
         }
         catch (OperationCanceledException)
         {
-            // Nobody looks any more.
+            // The subscription was disposed.
         }
     }
 

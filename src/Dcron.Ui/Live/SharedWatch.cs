@@ -1,6 +1,6 @@
 namespace Dcron.Ui.Live;
 
-/// <summary>Something that many pages of this node look at together: it is followed once for all of them, and only while somebody looks.</summary>
+/// <summary>Base class for live data that pages share. One update loop serves all subscribers, and runs only while there are any.</summary>
 internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(5);
@@ -11,7 +11,7 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 
     protected TimeProvider Clock => clock;
 
-    /// <summary>Calls it whenever there is something new, until what is returned is disposed of.</summary>
+    /// <summary>Invokes the callback on each change, until the result is disposed.</summary>
     public IDisposable Watch(Func<Task> changed)
     {
         lock (gate)
@@ -27,7 +27,7 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
         return new Watcher(this, changed);
     }
 
-    /// <summary>Goes on until it is cancelled.</summary>
+    /// <summary>The update loop, which runs until it is cancelled.</summary>
     protected abstract Task FollowAsync(CancellationToken ended);
 
     protected void Tell()
@@ -47,11 +47,11 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
             }
             catch (OperationCanceledException) when (ended.IsCancellationRequested)
             {
-                // Nobody looks any more.
+                // The last subscriber has left.
             }
             catch (Exception e)
             {
-                // Else open pages would show what they have for ever, as if it were so.
+                // Restart the loop, or open pages would show stale data indefinitely.
                 log.LogError(e, "Live page updates ({Watch}) failed with an internal error. Restarting in {Seconds} s", GetType().Name, AfterFault.TotalSeconds);
                 await Task.Delay(AfterFault, clock, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

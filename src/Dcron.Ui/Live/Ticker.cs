@@ -1,6 +1,6 @@
 namespace Dcron.Ui.Live;
 
-/// <summary>One timer for all pages that show how time passes. It runs only while somebody looks.</summary>
+/// <summary>A one-second timer that all pages share. It runs only while it has subscribers.</summary>
 public sealed class Ticker(TimeProvider clock)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -9,7 +9,7 @@ public sealed class Ticker(TimeProvider clock)
     private readonly HashSet<Func<Task>> watchers = [];
     private ITimer? timer;
 
-    /// <summary>Calls it each second until what is returned is disposed of.</summary>
+    /// <summary>Invokes the callback every second, until the result is disposed.</summary>
     public IDisposable Watch(Func<Task> tick)
     {
         lock (gate)

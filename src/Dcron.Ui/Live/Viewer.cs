@@ -3,18 +3,15 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Live;
 
-/// <summary>
-/// What a browser says of who looks, in cookies that <c>ui.js</c> writes before anything is painted: so the first picture that the server
-/// sends already has the right colours and times.
-/// </summary>
-/// <param name="Theme"><c>system</c>, <c>light</c> or <c>dark</c>, as chosen.</param>
-/// <param name="Dark">What that comes to.</param>
+/// <summary>The user's display preferences. <c>ui.js</c> writes them to cookies before the first paint, so that the server's first render has the right theme and time zone.</summary>
+/// <param name="Theme">The selected theme: <c>system</c>, <c>light</c> or <c>dark</c>.</param>
+/// <param name="Dark">Whether the effective theme is dark.</param>
 /// <param name="Zone">IANA name of the zone in which times are shown.</param>
 public sealed record Viewer(string Theme, bool Dark, string Zone)
 {
     public const int LongestName = OperatorNote.LongestBy;
 
-    /// <summary>For what they run, end, pause or take out of work: as they have signed in, else as they call themselves. Empty: not said.</summary>
+    /// <summary>The name recorded for runs, kills, pauses and drains: the signed-in name, or else a self-chosen one. Empty if unknown.</summary>
     public string Name { get; init; } = "";
 
     public static readonly Viewer Unknown = new("system", Dark: false, "UTC");

@@ -3,7 +3,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Night;
 
-/// <summary>Colour and sign of what became of a due time. Null: nothing has yet.</summary>
+/// <summary>The colour and icon of a due time's outcome. Null means that there is no outcome yet.</summary>
 internal static class FateStyles
 {
     public static string Kind(Fate? fate) => fate switch

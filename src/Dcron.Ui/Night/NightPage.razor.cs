@@ -14,7 +14,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Night;
 
-/// <summary>What became of all due times of a window. The window stays as it was when the page was opened; its due times are followed.</summary>
+/// <summary>The run report: the outcomes of all due times in a window. The window is fixed when the page opens, and its outcomes update live.</summary>
 public sealed partial class NightPage
 {
     private const int MaxSuggested = 200;
@@ -22,7 +22,7 @@ public sealed partial class NightPage
     private static readonly string[] Usual = ["Last night", "Today", "Since Friday"];
     private static readonly TimeSpan Calm = TimeSpan.FromMinutes(1);
 
-    // A card that is being mended stays under the eyes of whoever pressed its button.
+    // Keeps the cards in a stable order, so that a card does not move while it is being repaired.
     private readonly Dictionary<ExecutionId, int> places = [];
 
     private NightQuestion? question;
@@ -85,7 +85,7 @@ public sealed partial class NightPage
         else if (label is null && AskedLabel is { Length: > 0 }) problem = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
         else question = new NightQuestion(window) { Label = label, Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null };
         if (question is null && !choosing) Toggle();
-        // The first picture would read it all a second time.
+        // Skip prerendering, which would load the report twice.
         if (RendererInfo.IsInteractive) await RefreshAsync();
     }
 

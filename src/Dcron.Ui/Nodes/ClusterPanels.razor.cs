@@ -12,7 +12,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Nodes;
 
-/// <summary>Who schedules, who did before, who sees whom, and how the journal does.</summary>
+/// <summary>Shows the active scheduler, past terms, each scheduler node's view of the members, and journal statistics.</summary>
 public sealed partial class ClusterPanels
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
@@ -44,7 +44,7 @@ public sealed partial class ClusterPanels
 
     private ClusterView? Shown => cluster ?? Cluster.Current;
 
-    // Who sees whom, and how the journal does, is no news that is published.
+    // Polls, because member views and journal statistics publish no updates.
     protected override IDisposable? Subscribe()
     {
         _ = ShowAsync();
@@ -61,7 +61,7 @@ public sealed partial class ClusterPanels
         }
         catch (SchedulerUnavailableException)
         {
-            // The page says so by what all pages watch.
+            // The page already reports the outage through ClusterWatch.
             cluster = null;
         }
     }
