@@ -17,8 +17,11 @@ internal static class FateStyles
     };
 
     /// <summary>The page that explains a job's due time.</summary>
-    public static string Address(JobId job, DueFate? due) =>
-        due?.Entry.Execution is { } id ? $"executions/{id}" : due?.Fate is Fate.NeverRan or Fate.LeftOut ? $"executions/{due.Place}" : $"jobs/{job}?tab=why";
+    public static string Address(JobId job, DueFate? due)
+    {
+        if (due?.Entry.Execution is { } id) return $"executions/{id}";
+        return due is { Fate: Fate.NeverRan or Fate.LeftOut } ? $"executions/{due.Place}" : $"jobs/{job}?tab=why";
+    }
 
     public static string Icon(Fate? fate) => fate switch
     {

@@ -109,11 +109,17 @@ public sealed partial class NightPage
             problem = e.Message;
         }
 
-        // The dearer a report is, the less often it is read.
+        // Reports that take longer to load are refreshed less often.
         var now = Clock.GetUtcNow();
-        readAgainAt = problem is not null || now - pressedAt < Calm ? now + (now - began)
-            : report!.Counts[Fate.Open] > 0 || report.Groups.SelectMany(group => group.Reruns).Any(Queue.Contains) ? now + (Calm / 20) + (10 * (now - began))
-            : now + Calm + (100 * (now - began));
+        var loadTime = now - began;
+        if (problem is not null || now - pressedAt < Calm)
+        {
+            readAgainAt = now + loadTime;
+            return;
+        }
+
+        var hasUnfinishedRuns = report!.Counts[Fate.Open] > 0 || report.Groups.SelectMany(group => group.Reruns).Any(Queue.Contains);
+        readAgainAt = hasUnfinishedRuns ? now + (Calm / 20) + (10 * loadTime) : now + Calm + (100 * loadTime);
     }
 
     private Task FollowAsync()
