@@ -6,15 +6,15 @@ using Dcron.Core.History;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Executions of all jobs as one list: the open ones, which this node knows from the jobs, and behind them those of the history.</summary>
+/// <summary>Lists the executions of all jobs: first the open ones from the read model, then the finished ones from the history.</summary>
 public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
 {
-    // A place in the list is the execution before it, among the open ones or in the history.
+    // A position starts with one of these prefixes, which says which part of the list it points into.
     private const string AmongOpen = "open ";
     private const string InHistory = "ended ";
 
-    /// <param name="place">As returned in <see cref="Page{T}.Next"/> where the same was asked for; null: from the beginning.</param>
-    /// <exception cref="SchedulerUnavailableException">The history does not answer, or no scheduler has told this node of its jobs since it started.</exception>
+    /// <param name="place"><see cref="Page{T}.Next"/> of the same query, or null for the first page.</param>
+    /// <exception cref="SchedulerUnavailableException">The history does not respond, or this node has not received the job list since it started.</exception>
     public async Task<Page<ExecutionView>> ReadAsync(ExecutionQuery query, bool open, bool ended, string? place, int limit, CancellationToken cancel)
     {
         var all = await jobs.FreshAsync(cancel);
@@ -34,12 +34,12 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
         var cursor = place is null || place.Length == InHistory.Length ? null : place[InHistory.Length..];
         var page = await client.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
 
-        // One with a retry to come is in the history as well, and has been among the open ones unless it is newer than this node's picture.
+        // An execution that awaits a retry is also in the history. It was already listed as open, unless it is newer than the read model.
         found.AddRange(page.Items.Where(e => !all.IsOpen(e.Id) && (open || e.Outcome is not null)));
         return new Page<ExecutionView>([.. found], page.Next is null ? null : InHistory + page.Next);
     }
 
-    /// <summary>Executions that are armed, running or waiting, in no order.</summary>
+    /// <summary>Returns the matching armed, running and waiting executions, unsorted.</summary>
     private static IEnumerable<ExecutionView> Open(JobReadModel all, ExecutionQuery query) =>
         from open in query.Job is { } job ? all.OpenOf(job) : all.Open
         where (query.Node is null || open.Attempts.Any(a => a.Id.Node == query.Node))
@@ -47,7 +47,6 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
             && !(open.Id.Due < query.From) && !(open.Id.Due > query.To)
         select open;
 
-    /// <summary>The newest first.</summary>
     private static int Compare(ExecutionId a, ExecutionId b)
     {
         var order = b.Due.CompareTo(a.Due);

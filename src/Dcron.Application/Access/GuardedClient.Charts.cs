@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 
-// Counts of runs. The history counts by job name, so a limited caller's chart is assembled job by job.
+// Run charts. The history counts by job name, so a label-restricted caller's chart is assembled job by job.
 public sealed partial class GuardedClient
 {
     private const int MaxJobsCharted = 200;
@@ -25,7 +25,7 @@ public sealed partial class GuardedClient
         return sum;
     }
 
-    // Early runs, due up to the second of the job's creation, are a predecessor's or the job's own backfills. Only the run itself says which.
+    // Runs that were due no later than the job's creation are either its own backfills or belong to an earlier job with the same name. Each must be checked individually.
     private async Task<HistoryChart> ChartOwnRunsAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobView job, CancellationToken cancel)
     {
         var (name, created) = (job.Definition.Name, DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds()));
@@ -53,7 +53,7 @@ public sealed partial class GuardedClient
         return chart with { Steps = [.. steps, .. chart.Steps.Skip(last + 1)] };
     }
 
-    // Medians do not add up, so a sum says nothing of lateness.
+    // Medians cannot be summed, so lateness is not added up.
     private static ChartStep Add(ChartStep sum, ChartStep more) => sum with
     {
         Outcomes = sum.Outcomes.SetItems(more.Outcomes.Select(one => KeyValuePair.Create(one.Key, one.Value + sum.Outcomes.GetValueOrDefault(one.Key)))),

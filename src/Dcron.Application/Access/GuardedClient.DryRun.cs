@@ -11,19 +11,19 @@ public sealed partial class GuardedClient
     private SchedulerSimulation? simulation;
     private JobReadModel? snapshot;
 
-    /// <summary>A client for one dry run. It changes nothing, and so it writes no audit entries.</summary>
-    /// <param name="known">Jobs in it are not read from the scheduler again; null: all are.</param>
+    /// <summary>Creates a client for one dry run. It changes nothing and writes no audit entries.</summary>
+    /// <param name="known">Jobs that need not be read from the scheduler. If null, every job is read.</param>
     public GuardedClient DryRun(JobReadModel? known = null) =>
         new(whole, allJobs, jobs, access.Unaudited()) { simulation = new SchedulerSimulation(whole, allJobs, access.Now), snapshot = known };
 
-    // The scheduler refuses neither.
+    // The scheduler never rejects a pause or a drain.
     private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) => Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));
 
     private static Task<DrainAnswer> SimulateDrain(SchedulerSimulation _) => Task.FromResult(new DrainAnswer(JobChange.Updated, null));
 
     private async Task<JobView?> FindAnyJobAsync(JobId job, CancellationToken cancel) => snapshot?.Find(job) ?? await whole.FindJobAsync(job, cancel);
 
-    /// <param name="simulate">Null: the change has no dry run.</param>
+    /// <param name="simulate">Null if the change does not support dry runs.</param>
     private Task<T> ApplyAsync<T>(Right right, Change change, Func<Task<T>> act, Func<SchedulerSimulation, Task<T>>? simulate, CancellationToken cancel) =>
         access.ChangeAsync(
             right, change,

@@ -9,10 +9,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Access;
 
-// Jobs, calendars and nodes, as far as the caller sees them.
+// Reads of jobs, calendars and nodes, filtered to what the caller may see.
 public sealed partial class GuardedClient
 {
-    // Of a list in which the caller's are few.
+    // Page size for label-restricted callers, for whom most items may be filtered out.
     private const int ReadAtOnce = 1000;
 
     private Caller Reader => access.Demand(Right.See);
@@ -68,7 +68,7 @@ public sealed partial class GuardedClient
 
     public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) => ReadAsync(whole.CompareMembersAsync, cancel);
 
-    // What is the same for all who see anything.
+    // For data that needs no filtering, only read permission.
     private async Task<T> ReadAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancel)
     {
         access.Demand(Right.See);
@@ -77,7 +77,7 @@ public sealed partial class GuardedClient
 
     private async Task<bool> MaySeeAsync(JobId job, CancellationToken cancel) => !Reader.IsLimited || await FindJobAsync(job, cancel) is not null;
 
-    // Whoever reads such a list takes an empty page for its end, and goes on behind the last name in a page.
+    // Reads until the page is full, because consumers treat an empty page as the end and continue after a page's last name.
     private async Task<Page<T>> ListAsync<T>(
         Func<JobId?, int, CancellationToken, Task<Page<T>>> list, Func<Caller, T?, T?> see, Func<T, JobId> name,
         JobId? after, int limit, CancellationToken cancel)

@@ -11,10 +11,10 @@ namespace Dcron.Application.Access;
 // Every interface sends its commands through this client, so this is the one place that records them for undo.
 public sealed partial class GuardedClient
 {
-    /// <summary>A client whose commands are undone together.</summary>
+    /// <summary>Returns a client whose commands are undone together.</summary>
     public GuardedClient AsOneChange() => RecordedBy(recorder?.AsOneChange());
 
-    /// <param name="other">Null: its commands are not recorded.</param>
+    /// <param name="other">Null disables recording.</param>
     internal GuardedClient RecordedBy(ChangeRecorder? other) => new(whole, allJobs, jobs, access, other) { simulation = simulation, snapshot = snapshot };
 
     private async Task<JobReply> SendRecordedAsync(JobCommand command, JobView? known, CancellationToken cancel)
@@ -28,7 +28,7 @@ public sealed partial class GuardedClient
         }
         catch (SchedulerUnavailableException e) when (e.InnerException is null)
         {
-            // No timeout: the job is too large for an answer, and must still be open to changes.
+            // Not a timeout: the job is too large for a reply, but it must remain editable.
             isRead = false;
         }
 
@@ -70,7 +70,7 @@ public sealed partial class GuardedClient
             ?? whole.DrainNodeAsync(drain, cancel);
     }
 
-    // The list of nodes lags behind drains, so only the answer tells what was there.
+    // The node list lags behind drains, so only the reply shows the previous state.
     private Task<DrainAnswer> UndrainRecordedAsync(string node, CancellationToken cancel) =>
         recorder?.RecordAsync([], () => whole.UndrainNodeAsync(node, cancel), answer => RecordedStep.OfDrain(node, Holds.Of(answer.Drain), null))
         ?? whole.UndrainNodeAsync(node, cancel);

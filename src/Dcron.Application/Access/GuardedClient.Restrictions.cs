@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 
-// Reads what the configured restrictions depend on. With the default settings it sends no request.
+// Enforces the configured restrictions. With the default settings, this sends no requests.
 public sealed partial class GuardedClient
 {
     private async Task<string?> WhyRestrictedAsync(Caller caller, JobCommand command, CancellationToken cancel)
@@ -11,7 +11,7 @@ public sealed partial class GuardedClient
         var rules = access.Restrictions;
         return command switch
         {
-            // A job comes back from the trash as it was.
+            // A job is restored from the trash unchanged, so restores are exempt.
             JobCommand.Put { Restores: null } put when rules.WhyNotPut(caller, put.Definition, stored: null) is not null =>
                 rules.WhyNotPut(caller, put.Definition, (await FindJobAsync(put.Job, cancel))?.Definition),
             JobCommand.Pause or JobCommand.Resume when rules.ConcernPauses(caller) =>

@@ -8,7 +8,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 
-// What has run. The history knows no labels: a run is seen by those who see its job as it is now.
+// Reads of executions. The history has no labels, so an execution is visible to callers who can see its job's current definition.
 public sealed partial class GuardedClient
 {
     private const int MaxPagesSearched = 20;
@@ -83,7 +83,7 @@ public sealed partial class GuardedClient
         }
     }
 
-    // The picture answers without a request to the scheduler, but may not have a new job yet. A deleted job's output is followed to its end.
+    // The read model avoids a scheduler request, but may not have a new job yet. A deleted job's output can be followed to its end.
     private async Task<bool> IsStillVisibleAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;

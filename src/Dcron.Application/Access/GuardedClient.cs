@@ -14,20 +14,17 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// The client of one <see cref="CallerContext"/>: each call asks for its right anew, and may end in a <see cref="RefusalException"/>.
-/// A job outside of the caller's labels is not there. This file has what changes something.
-/// </summary>
-/// <param name="jobs">As the caller sees them.</param>
-/// <param name="allJobs">For dry runs only: the scheduler's rules count every job.</param>
-/// <param name="recorder">Null: its commands cannot be undone.</param>
+/// <summary>The client for one <see cref="CallerContext"/>. Every call checks its permission and may throw <see cref="RefusalException"/>. Jobs outside the caller's labels appear not to exist. This file contains the write operations.</summary>
+/// <param name="jobs">The jobs that the caller may see.</param>
+/// <param name="allJobs">For dry runs only, because the scheduler's rules consider every job.</param>
+/// <param name="recorder">If null, commands cannot be undone.</param>
 public sealed partial class GuardedClient(
     [FromKeyedServices(Unguarded.Key)] IDcronClient whole, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IJobProjection jobs, CallerContext access,
     ChangeRecorder? recorder = null)
     : IDcronClient
 {
     /// <summary>Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is audited as denied.</summary>
-    /// <param name="action">As the audit names it, such as <c>job.run</c>.</param>
+    /// <param name="action">The audit log action, such as <c>job.run</c>.</param>
     public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
     {
         var (caller, found) = (Reader, await FindAnyJobAsync(job, cancel));
@@ -70,7 +67,7 @@ public sealed partial class GuardedClient(
             return true;
         }
 
-        // The history knows no labels, so the partition is asked first. Dkron's API deletes it right after the job.
+        // The history has no labels, so ask the partition first. Also check the trash, because the Dkron API deletes the history right after the job.
         async Task<bool> IsOwnAsync(Caller by) =>
             await whole.SendAsync(Signed(new JobCommand.RestartTally(job), by), cancel) is JobReply.Accepted
             || (await FindDeletedAsync(job, cancel) is not null && await whole.FindJobAsync(job, cancel) is null);
@@ -155,7 +152,7 @@ public sealed partial class GuardedClient(
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         ApplyAsync(Right.Administer, new Change("node.undrain", $"node/{node}"), () => UndrainRecordedAsync(node, cancel), SimulateDrain, cancel);
 
-    /// <param name="label">Null: the caller has given only the id, or the pause is that of all jobs.</param>
+    /// <param name="label">Null if the caller gave only the id, or for the cluster-wide pause.</param>
     private async Task<Caller> DemandPauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
     {
         var caller = access.Demand(RequiredRights.ForPause(id), change);
@@ -181,11 +178,11 @@ public sealed partial class GuardedClient(
     private async Task<bool> HasOwnJobAsync(JobId job, CancellationToken cancel) =>
         await FindJobAsync(job, cancel) is not null || await FindDeletedAsync(job, cancel) is not null;
 
-    // The partition applies the same rule when it decides. Its reply hides the job, so the audit could not tell a denial from it.
+    // The partition enforces the same rule, but its reply hides the job, so the audit log could not recognize it as a denial.
     private async Task<JobReply?> RefuseOutsideLabelsAsync(JobCommand signed, JobView? present, Change change, CancellationToken cancel)
     {
         if (signed.Caller is not { IsLimited: true } caller) return null;
-        // A deleted job may still run without being in the trash, so only its partition knows whose run a kill means.
+        // A deleted job may still be running without being in the trash, so only its partition can authorize a kill.
         if (present is null && signed is not JobCommand.Put && (signed is JobCommand.Kill || !await IsOnlyInTrashOfOthersAsync(caller, signed.Job, cancel)))
             return null;
         var reply = LabelLimits.Refuse(signed, present?.Definition, present is null ? await whole.FindDeletedAsync(signed.Job, cancel) : null);
@@ -196,7 +193,7 @@ public sealed partial class GuardedClient(
     private void AuditOutsideLabels(Caller caller, Change change) =>
         _ = access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing}, and the job is outside that label scope.");
 
-    // Where nobody is asked, commands travel as nodes of every release know them.
+    // Anonymous commands carry no caller, so that nodes of every release can read them.
     private JobCommand Signed(JobCommand command, Caller caller) => command switch
     {
         JobCommand.Pause pause => pause with
@@ -215,7 +212,7 @@ public sealed partial class GuardedClient(
             ? null
             : Masking.WhyNot(caller, job, (await FindJobAsync(job.Name, cancel))?.Definition);
 
-    // A job hears how those ended that it runs after. What somebody with wider rights has joined stays so.
+    // A dependent job learns its upstream jobs' results, so new upstream jobs must be in the caller's scope. Existing dependencies stay allowed.
     private async Task<string?> WhyNotAfterAsync(Caller caller, JobDefinition job, CancellationToken cancel)
     {
         if (!caller.IsLimited || job.Schedule is not AfterSchedule after) return null;
@@ -231,7 +228,7 @@ public sealed partial class GuardedClient(
     {
         foreach (var name in (job.Schedule as AfterSchedule)?.Jobs ?? [])
         {
-            // The read model saves a bulk apply one request for each dependency.
+            // Using the read model saves one request per dependency in a bulk apply.
             var parent = jobs.Current is { Complete: true } known ? known.Find(name) : await FindJobAsync(name, cancel);
             if (parent is not null && WatchedJobs.WhyNoDependents(parent.Definition) is { } why) return why;
         }

@@ -3,7 +3,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 
-/// <summary>The picture of those jobs that the caller of a visit may see.</summary>
+/// <summary>The job read model, filtered to what the current caller may see.</summary>
 public sealed class GuardedProjection(CallerContext access, CallerViews sights) : IJobProjection
 {
     public JobReadModel Current => Seen.Current;

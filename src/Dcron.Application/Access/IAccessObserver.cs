@@ -1,15 +1,15 @@
 namespace Dcron.Application.Access;
 
-/// <summary>A change that a caller asks for.</summary>
-/// <param name="Action">Such as <c>job.put</c>.</param>
-/// <param name="Thing">Such as <c>job/backup</c>.</param>
-/// <param name="Command">What is sent for it; null: action and thing say all.</param>
+/// <summary>A change that a caller requests, for authorization and the audit log.</summary>
+/// <param name="Action">For example, <c>job.put</c>.</param>
+/// <param name="Thing">The resource, such as <c>job/backup</c>.</param>
+/// <param name="Command">The command or its details. Null if the action and resource describe the change fully.</param>
 public sealed record Change(string Action, string Thing, object? Command = null);
 
-/// <summary>Hears of every change and every refusal, by whichever door it came.</summary>
+/// <summary>Observes every change and every denial, from any interface.</summary>
 public interface IAccessObserver
 {
-    /// <summary>The caller has the right; the change is made by calling <paramref name="act"/>.</summary>
+    /// <summary>Called after authorization. The observer makes the change by calling <paramref name="act"/>.</summary>
     Task<T> ChangeAsync<T>(CallerContext access, Change change, Func<Task<T>> act, CancellationToken cancel);
 
     void Refused(CallerContext access, string action, string thing, string reason);

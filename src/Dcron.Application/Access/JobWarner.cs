@@ -11,19 +11,19 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Finds what <see cref="JobWarnings"/> say of jobs, by the nodes and jobs that this node knows. One for all faces of a node.</summary>
-/// <param name="all">An administrator may have given the caller's job a parent that the caller does not see.</param>
+/// <summary>Computes <see cref="JobWarnings"/> from the nodes and jobs that this node knows. All of a node's interfaces share it.</summary>
+/// <param name="all">Unfiltered, because an administrator may have given the caller's job an upstream job that the caller cannot see.</param>
 public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKeyedServices(Unguarded.Key)] IJobProjection all, TimeProvider clock)
 {
-    // Lists are read far more often than nodes come and go.
+    // Job lists are read far more often than membership changes.
     private static readonly TimeSpan KeepNodes = TimeSpan.FromSeconds(2);
 
-    // While another scheduler takes over nobody may answer, and lists are there all the same.
+    // Short, so that job lists stay responsive during a failover.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     private volatile Known nodes = new([], DateTimeOffset.MinValue);
 
-    /// <summary>Of one job, which may have been saved a moment ago: a parent that this node has not heard of yet is asked for.</summary>
+    /// <summary>Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the scheduler, because the read model may not have them yet.</summary>
     public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
     {
         if (job.Crontab is not null) return jobs.Current.Find(job.Name) is { } watched ? (await ReadStoredAsync(cancel))(watched) : [];
@@ -32,22 +32,22 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         var warnings = JobWarnings.Of(job.Demand, job.Schedule, known, Exists).AddRange(JobWarnings.OfOldExecutors(job, known));
         return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work), .. HealthOf(jobs.Current.Find(job.Name))];
 
-        // Only the stored job's parents count, so that a preview cannot probe for the names of hidden jobs.
+        // Only the stored job's upstream jobs count, so that a preview cannot probe for the names of hidden jobs.
         bool Exists(JobId name) => parents.Any(parent => parent?.Definition.Name == name)
             || (jobs.Current.Find(job.Name)?.Definition.Schedule is AfterSchedule stored && stored.Jobs.Contains(name) && IsHidden(name));
 
         bool IsHidden(JobId name) => jobs.Current.Find(name) is null && all.Current.Find(name) is not null;
     }
 
-    /// <summary>Of many stored or accepted jobs, by the latest picture; to be asked once for all of them.</summary>
-    /// <param name="exists">What the caller knows better of which jobs there are; null, or for one job null: nothing.</param>
+    /// <summary>Returns a function that computes warnings for stored or accepted jobs from the latest read model. Call it once per batch.</summary>
+    /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model decides.</param>
     public async Task<Func<Target, Schedule, ImmutableArray<string>>> ReadAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
     {
         var (known, picture) = (await NodesAsync(cancel), all.Current);
         return (target, schedule) => JobWarnings.Of(target, schedule, known, parent => exists?.Invoke(parent) ?? picture.Find(parent) is not null);
     }
 
-    /// <summary>All warnings of stored jobs; to be asked once for a whole list.</summary>
+    /// <summary>Returns a function that computes all warnings of a stored job. Call it once per list.</summary>
     public async Task<Func<JobView, ImmutableArray<string>>> ReadStoredAsync(CancellationToken cancel)
     {
         var (warn, known) = (await ReadAsync(cancel), await NodesAsync(cancel));
@@ -61,10 +61,10 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         };
     }
 
-    /// <summary>To be asked once for a whole list.</summary>
+    /// <summary>Call this once per list, not once per job.</summary>
     public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) => BlockersOf(await NodesAsync(cancel));
 
-    /// <summary>For a caller that cannot wait: it uses the nodes that were read last, and reads them again for the next call.</summary>
+    /// <summary>Does not wait: uses the cached nodes, and refreshes them in the background for the next call.</summary>
     public JobBlockers LatestBlockers()
     {
         _ = NodesAsync(CancellationToken.None);
@@ -77,11 +77,11 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         return new JobBlockers(known, parent => picture.Find(parent) is not null, clock.GetUtcNow());
     }
 
-    /// <summary>Of a one-off job whose time had passed when it was saved.</summary>
+    /// <summary>Warns about a one-off job whose time had already passed when it was saved.</summary>
     public ImmutableArray<string> WarnIfPassed(JobId job, Schedule schedule) =>
         schedule is OnceSchedule ? OneOffs.Warnings(schedule, jobs.Current.Find(job), clock.GetUtcNow()) : [];
 
-    // A list shows a failed run as the last outcome, and a pause or quarantine as the state.
+    // Omits problems that job lists already show as the last outcome or as the state.
     private static IEnumerable<string> HealthOf(JobView? job) =>
         job is { Pause: null, Fault: null } && JobFindings.Of(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
             ? [$"health: {finding.Cause}"]

@@ -12,12 +12,12 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Jobs and runs for those who may not see the values of fields that are declared with a <see cref="Secrecy"/> other than public.</summary>
+/// <summary>Masks every field whose <see cref="Secrecy"/> is not public, for callers who may not see the values.</summary>
 public static class Masking
 {
     private const string Mask = SecretNames.Mask;
 
-    // A job's view is new with each run; its definition stays.
+    // Cached per definition, because a job's view changes with every run but its definition does not.
     private static readonly ConditionalWeakTable<JobDefinition, JobDefinition> Known = [];
 
     public static JobDefinition Of(JobDefinition job) => Values(job).Any() ? Known.GetValue(job, Hide) : job;
@@ -28,15 +28,15 @@ public static class Masking
         ? run with { Request = run.Request with { Overrides = Hide(given) } }
         : run;
 
-    /// <summary>Null: it cannot be read any more, so nobody can tell what in it is a value.</summary>
+    /// <summary>Returns null if the document no longer parses, because its secrets cannot be identified.</summary>
     public static EarlierDefinition? Of(EarlierDefinition earlier)
     {
         using var document = JsonDocument.Parse(earlier.Document.AsMemory());
         return JobDocument.TryRead(document.RootElement, null, out var job, out _) ? EarlierDefinition.Of(earlier.Revision, earlier.Until, Of(job)) : null;
     }
 
-    /// <summary>Why a job is not to be put; null: it has no mask in place of a value, or only where the stored job has these very letters.</summary>
-    /// <param name="caller">Where nobody is asked nothing is masked, and these letters are a value like any other.</param>
+    /// <summary>Rejects a job that has the mask in place of a value, unless the stored job has that same value. Returns null if the job may be saved.</summary>
+    /// <param name="caller">Without authentication nothing is masked, so the mask text is an ordinary value.</param>
     public static string? WhyNot(Caller caller, JobDefinition job, JobDefinition? stored) =>
         caller.Kind != CallerKind.Anonymous
         && Values(job).Where(one => one.Value == Mask).Except(stored is null ? [] : Values(stored)).Select(one => one.Field).ToList() is { Count: > 0 } fields
@@ -49,7 +49,7 @@ public static class Masking
 
     private static JobInput Hide(JobInput input) => HasSecret(input) ? input with { Default = Mask } : input;
 
-    // Inputs are shown as arguments are: operators give them, and have to see what a run was for.
+    // Inputs stay visible, like arguments: operators supply them and need to see what a run was for.
     private static RunOverrides Hide(RunOverrides given) =>
         given with { Environment = Hide(given.Environment).SetItems(given.OnlyInputs().Masked().Environment) };
 
@@ -68,6 +68,6 @@ public static class Masking
             .Concat(JobFields.Secret.Texts(job))
             .Concat(job.Inputs.Where(HasSecret).Select(input => ($"inputs.{input.Name}.default", input.Default!)));
 
-    // Of any other kind the mask is no value, and the document could not be read.
+    // Only text inputs are masked. For any other kind, the mask is an invalid value and the document would not parse.
     private static bool HasSecret(JobInput input) => input is { Kind: InputKind.Text, Default.Length: > 0 } && SecretNames.Includes(input.Variable);
 }

@@ -6,10 +6,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// The hashes of the valid API tokens, in a file. They grant one thing: to read why the node runs without its store. Only the single scheduler node
-/// of a cluster may keep them, because no token can be revoked while that node is out.
-/// </summary>
+/// <summary>Keeps the hashes of valid API tokens in a file. They grant only one thing: reading why the node runs without its store. Only a cluster's sole scheduler node may keep them, because no token can be revoked while that node is down.</summary>
 public sealed class OfflineTokens(string dataDir, TimeProvider clock)
 {
     private readonly Lock gate = new();
@@ -27,7 +24,7 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         if (text == Read()) return;
         try
         {
-            // First, so that a full disk leaves no revoked token behind.
+            // Delete first, so that a full disk cannot leave a revoked token in the file.
             if (File.Exists(path)) File.Delete(path);
             if (text.Length == 0) return;
             PrivateFile.CreateFolder(Path.GetDirectoryName(path)!);
@@ -35,7 +32,7 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Callers are then referred to the log.
+            // Without the file, callers are referred to the log for details.
         }
     }
 

@@ -8,11 +8,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Stands in for the scheduler during one dry run: it answers commands by the scheduler's own rules and changes nothing. Later commands see
-/// the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a gigabyte of them.
-/// </summary>
-/// <param name="jobs">All of them, whatever the caller's labels.</param>
+/// <summary>Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later commands see the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a gigabyte of them.</summary>
+/// <param name="jobs">All jobs, regardless of the caller's labels.</param>
 internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection jobs, DateTimeOffset now)
 {
     private readonly Lock gate = new();
@@ -78,7 +75,7 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
         return graph;
     }
 
-    // A failed read is repeated, so that a dry run survives a failover.
+    // A failed read is retried, so that a dry run survives a failover.
     private Task<T> OnceAsync<T>(ref Task<T>? known, Func<Task<T>> read)
     {
         lock (gate) return known is null or { IsFaulted: true } ? known = read() : known;

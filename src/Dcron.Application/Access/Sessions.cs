@@ -5,7 +5,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Tokens for those who have signed in: they stay who they are, on every api node, for <see cref="TokenRules.SessionLifetime"/> at most.</summary>
+/// <summary>Issues session tokens to signed-in users. They are valid on every API node for at most <see cref="TokenRules.SessionLifetime"/>.</summary>
 public sealed class Sessions(ITokenClient keeper, TokenCopy tokens, TokenFactory mint)
 {
     /// <inheritdoc cref="TokenCopy.SharedKey"/>
@@ -14,7 +14,7 @@ public sealed class Sessions(ITokenClient keeper, TokenCopy tokens, TokenFactory
     /// <inheritdoc cref="TokenState.CreatorOf"/>
     public string? CreatorOf(Caller? caller) => caller is null ? null : tokens.Book.CreatorOf(caller);
 
-    /// <exception cref="RefusalException">What the caller has shown has ended, or the cluster has too many.</exception>
+    /// <exception cref="RefusalException">The caller's credentials are no longer valid, or the cluster has too many sessions.</exception>
     public async Task<IssuedToken> BeginAsync(Caller caller, TokenUse use, CancellationToken cancel)
     {
         var secret = mint.New(use);
@@ -22,7 +22,7 @@ public sealed class Sessions(ITokenClient keeper, TokenCopy tokens, TokenFactory
         return new IssuedToken(secret.Text, answer.Accepted().Tokens[0]);
     }
 
-    /// <summary>Does nothing for a caller who is in no session.</summary>
+    /// <summary>Does nothing if the caller has no session.</summary>
     public async Task EndAsync(Caller caller, CancellationToken cancel)
     {
         if (tokens.Book.Find(caller.TokenId) is { Use: not TokenUse.Api } session) await keeper.SendAsync(new TokenCommand.Revoke(caller, session.Id), cancel);

@@ -2,12 +2,12 @@ using Dcron.Actors.Access;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Sees when a sign-in has ended: at once where it is revoked, within a second where its time is over.</summary>
+/// <summary>Detects the end of a sign-in: immediately on revocation, and within a second of expiry.</summary>
 internal sealed class SignInWatch : IDisposable
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
-    // Holds nothing that needs disposing of, and a look may still be under way when the watch is over.
+    // Not disposed: it holds no resources, and a check may still be running when the watch is disposed.
     private readonly CancellationTokenSource ended = new();
     private readonly Func<bool> hasEnded;
     private readonly TokenCopy tokens;
@@ -28,7 +28,7 @@ internal sealed class SignInWatch : IDisposable
         timer.Dispose();
     }
 
-    // What waits for the end runs on another thread: this one may be an actor's.
+    // Cancel asynchronously: this may be an actor's thread, which must not run the callbacks.
     private void Look(object? sender, EventArgs e)
     {
         if (hasEnded()) _ = ended.CancelAsync();

@@ -9,16 +9,16 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 
-/// <summary>What was and what is to come, step by step: the past from the history, the rest from the schedules of all jobs as this node knows them.</summary>
+/// <summary>Counts runs per time step: past ones from the history, and future ones from the schedules in the read model.</summary>
 public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
-    // Each calendar is asked for by itself; few change, and a chart may be a little late.
+    // Each calendar costs a request. They rarely change, and a chart may be slightly stale.
     private static readonly TimeSpan KeepCalendars = TimeSpan.FromSeconds(30);
 
     private volatile Known calendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
 
-    /// <param name="job">Null: all jobs.</param>
-    /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
+    /// <param name="job">Null for all jobs.</param>
+    /// <exception cref="ArgumentException">The range has no steps, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
     public async Task<TimelineView> ReadAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
     {
         var past = await client.ChartAsync(from, to, step, job, cancel);
@@ -27,7 +27,7 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
         return new TimelineView(step, [.. past.Steps.Zip(plan.Counts, (s, due) => new TimelineStep(s, due))], plan.JobsLeftOut);
     }
 
-    /// <summary>Which jobs are due after now, from one instant and before another: each once, the earliest first.</summary>
+    /// <summary>Lists the jobs with a future due time in the half-open range, each once, earliest first.</summary>
     public async Task<ImmutableArray<JobDue>> DueAsync(DateTimeOffset from, DateTimeOffset to, JobId? job, int most, CancellationToken cancel)
     {
         var now = clock.GetUtcNow();
@@ -45,13 +45,13 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private IEnumerable<(JobDefinition Job, Pause? Pause)> Planned(JobId? job, CalendarCatalogue known) =>
         Views(job).Where(v => v.Fault is null).Select(v => (v.Definition.Bind(known), WithCooldown(v)));
 
-    // For a plan, a cooldown is a pause with an end.
+    // For planning, a cooldown is equivalent to a timed pause.
     private static Pause? WithCooldown(JobView job) =>
         job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until) ? new Pause(job.UpdatedAt, "") { Until = until } : job.Pause;
 
     private IEnumerable<JobView> Views(JobId? job) => job is not { } name ? jobs.Current.Jobs : jobs.Current.Find(name) is { } one ? [one] : [];
 
-    // Without a scheduler those of before have to do.
+    // Keeps the previous calendars while no scheduler is available.
     private async Task<CalendarCatalogue> CalendarsAsync(DateTimeOffset now, CancellationToken cancel)
     {
         var before = calendars;
@@ -74,11 +74,11 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private sealed record Known(CalendarCatalogue All, DateTimeOffset At);
 }
 
-/// <param name="JobsLeftOut">So many jobs are not among what is planned: there was too much to count.</param>
+/// <param name="JobsLeftOut">How many jobs are missing from the planned counts because there were too many due times.</param>
 public sealed record TimelineView(TimeSpan Step, ImmutableArray<TimelineStep> Steps, int JobsLeftOut);
 
-/// <param name="Past">The executions that are recorded.</param>
-/// <param name="Planned">How many due times are still to come in it.</param>
+/// <param name="Past">The recorded executions.</param>
+/// <param name="Planned">The number of future due times in this step.</param>
 public sealed record TimelineStep(ChartStep Past, int Planned)
 {
     public DateTimeOffset From => Past.From;

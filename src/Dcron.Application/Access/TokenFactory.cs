@@ -5,8 +5,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Makes the secrets of this node's tokens.</summary>
-/// <param name="fingerprint">Of the cluster's present authority; null: it has none.</param>
+/// <summary>Generates new token secrets.</summary>
+/// <param name="fingerprint">Returns the fingerprint of the cluster's current CA, or null if it has none.</param>
 public sealed class TokenFactory(Func<string?> fingerprint)
 {
     public static string KindOf(TokenUse use) => use.ToString().ToLowerInvariant();
@@ -14,7 +14,7 @@ public sealed class TokenFactory(Func<string?> fingerprint)
     public Token New(TokenUse use) => Token.New(KindOf(use), fingerprint());
 }
 
-/// <param name="Text">With the secret, which nobody can tell again.</param>
+/// <param name="Text">The full token including its secret, which cannot be retrieved again.</param>
 public sealed record IssuedToken(string Text, AccessToken Token)
 {
     public override string ToString() => Token.Id;
@@ -22,7 +22,7 @@ public sealed record IssuedToken(string Text, AccessToken Token)
 
 internal static class TokenAnswers
 {
-    /// <exception cref="RefusalException">The answer is a refusal.</exception>
+    /// <exception cref="RefusalException">The request was rejected.</exception>
     public static TokenAnswer Accepted(this TokenAnswer answer) => answer.Refusal is not { } why ? answer : throw new RefusalException(answer.Fault switch
     {
         TokenFault.NotFound => ProblemKind.TokenNotFound,

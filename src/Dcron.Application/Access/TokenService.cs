@@ -8,10 +8,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 
-/// <summary>What a caller does with tokens: the same for API and pages. Each call may end in a <see cref="RefusalException"/>.</summary>
+/// <summary>Token operations for the API and the UI. Each may throw <see cref="RefusalException"/>.</summary>
 public sealed class TokenService(CallerContext access, ITokenClient keeper, TokenFactory mint)
 {
-    /// <param name="lasts">Null: it has no end.</param>
+    /// <param name="lasts">Null if the token never expires.</param>
     public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lasts, CancellationToken cancel)
     {
         var wish = new TokenRequest(name, role, labels, lasts);
@@ -22,18 +22,18 @@ public sealed class TokenService(CallerContext access, ITokenClient keeper, Toke
         return new IssuedToken(secret.Text, answer.Tokens[0]);
     }
 
-    /// <summary>The caller's own, or for an administrator all; also sessions, and what has ended lately.</summary>
+    /// <summary>Lists the caller's tokens, or all tokens for an administrator. Includes sessions, and tokens that expired or were revoked recently.</summary>
     public async Task<ImmutableArray<AccessToken>> ListAsync(CancellationToken cancel)
     {
         var caller = access.Demand(Right.OwnTokens);
-        // So that the keeper knows what was used here a moment ago.
+        // Reports this node's recent token use first, so that the last-used times are current.
         await keeper.RefreshAsync(cancel);
         return (await keeper.SendAsync(new TokenCommand.List(caller), cancel)).Accepted().Tokens;
     }
 
     public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
     {
-        // Whoever has found a token may well give all of it; its secret is to go into no message and no record.
+        // A user who found a leaked token may pass all of it. Keep its secret out of messages and the audit log.
         var named = Token.TryParse(idOrName, out var whole, out _) ? whole.Id : Excerpt.Of(idOrName);
         return ChangeAsync(new Change("token.revoke", $"token/{named}"), by => new TokenCommand.Revoke(by, named), cancel);
     }

@@ -4,9 +4,9 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Client and picture of all jobs as the node itself has them, bound to no caller. Nothing of them may reach one.</summary>
+/// <summary>Identifies the node's own client and read model, which perform no authorization. Their data must not reach a caller unfiltered.</summary>
 public static class Unguarded
 {
-    /// <summary>Their key among the services. Whoever asks without it gets those of the present <see cref="CallerContext"/>.</summary>
+    /// <summary>The keyed-service key. Resolving without it returns the services of the current <see cref="CallerContext"/>.</summary>
     public const string Key = "unguarded";
 }

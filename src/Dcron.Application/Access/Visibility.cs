@@ -9,7 +9,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Things as a caller sees them. Null: not at all.</summary>
+/// <summary>Filters and masks data for a caller. A null result means that the caller may not see the item.</summary>
 public static class Visibility
 {
     public static JobView? Sees(this Caller caller, JobView? job)
@@ -19,13 +19,13 @@ public static class Visibility
         return caller.May(Right.SeeValues) ? own : Masking.Of(own);
     }
 
-    /// <summary>Whether an open execution belongs to a job in a caller's picture, which may not list it yet.</summary>
+    /// <summary>Whether an open execution belongs to a job in the caller's read model, which may not list the execution yet.</summary>
     public static bool Includes(this JobReadModel seen, ExecutionId id) => seen.Find(id.Job) is { } job && job.Includes(id);
 
-    /// <summary>The same for one job as the caller sees it. False also for its own ended runs that were due before it was created.</summary>
+    /// <summary>Whether an open execution belongs to this job. Also false for the job's own finished runs that were due before it was created.</summary>
     public static bool Includes(this JobView job, ExecutionId id) => id.Due > job.CreatedAt || job.Open.Any(open => open.Id == id);
 
-    /// <param name="job">Its job as the caller sees it; not looked at where the caller is not limited.</param>
+    /// <param name="job">The execution's job as the caller sees it. Ignored unless the caller is label-restricted.</param>
     public static ExecutionView? Sees(this Caller caller, ExecutionView? run, JobView? job)
     {
         if (run is null || (caller.IsLimited && (job is null || !IsOf(job, run)))) return null;
@@ -61,7 +61,7 @@ public static class Visibility
     public static ImmutableArray<NodeView> Sees(this Caller caller, ImmutableArray<NodeView> nodes) =>
         caller.IsLimited ? [.. nodes.Select(node => node with { Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.Security]) })] : nodes;
 
-    // The history goes by names, and a job of this name before it may have been another's.
+    // The history is keyed by job name, and an earlier job with this name may have belonged to another team.
     private static bool IsOf(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);
 
     // Due times are whole seconds.

@@ -9,13 +9,13 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>What a caller sees of alerts and does with them: the same for API and pages.</summary>
+/// <summary>Alert operations for the API and the UI.</summary>
 public sealed class AlertService(CallerContext access, IAlertClient keeper, TimeProvider clock)
 {
     private static readonly TimeSpan TestedWithin = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Whoever is limited to labels sees their jobs' alerts and whether those arrived, and no name of another's job.</summary>
+    /// <summary>A label-restricted caller sees their own jobs' alerts and delivery states, but no names of other jobs.</summary>
     public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel, string search = "", JobLabel? label = null)
     {
         var caller = access.Demand(Right.See);
@@ -30,8 +30,8 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
         };
     }
 
-    /// <summary>Has the scheduler send it, as it would a real one, and waits for how that ends.</summary>
-    /// <returns>The deliveries; where there are none, why.</returns>
+    /// <summary>Has the scheduler send a test alert like a real one, and waits for the result.</summary>
+    /// <returns>The deliveries, or the reason why there are none.</returns>
     public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> TestAsync(string channel, JobDefinition? job, CancellationToken cancel)
     {
         var test = new TestAlert(channel, job?.Name.Value ?? "", job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty, job?.Owner ?? Owner.None)
@@ -51,7 +51,7 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
         return (tests, tests.IsEmpty ? WhyNone(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
-    // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason, and had no other kind of skip than these.
+    // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason; their only other skips were misfires and overlaps.
     internal static Alert WithoutOthers(Alert alert) => alert with
     {
         Downstream = [],

@@ -7,29 +7,29 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>The keys under <c>dcron.alerts</c>. These are classes and no records, which would print their secrets.</summary>
+/// <summary>The <c>dcron.alerts</c> settings. These types are not records, because a record's ToString would print secrets.</summary>
 public sealed class AlertSettings
 {
     public const string Section = "dcron.alerts";
 
     public required AlertPolicy Policy { get; init; }
 
-    /// <summary>By the name of their channel.</summary>
+    /// <summary>Keyed by channel name.</summary>
     public required IReadOnlyDictionary<string, HttpTarget> Targets { get; init; }
 
     /// <inheritdoc cref="Targets"/>
     public required IReadOnlyDictionary<string, DigestSettings> Letters { get; init; }
 
-    /// <summary>The time zone of the times in notifications, by the name of their channel.</summary>
+    /// <summary>The time zone for times in notifications, keyed by channel name.</summary>
     public required IReadOnlyDictionary<string, TimeZoneInfo> Zones { get; init; }
 
-    /// <summary>By the name of their email channel or digest.</summary>
+    /// <summary>Keyed by the name of the email channel or digest.</summary>
     public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
 
-    /// <summary>Why a managed channel cannot send, by its name.</summary>
+    /// <summary>Why a managed channel cannot send, keyed by channel name.</summary>
     public IReadOnlyDictionary<string, string> Broken { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The directory of the keys of managed channels, relative to the data directory.</summary>
+    /// <summary>The directory with the encryption keys of managed channels, relative to the data directory.</summary>
     public required string KeyDir { get; init; }
 
     /// <summary>Reads a managed channel with the rules and defaults of these settings.</summary>
@@ -40,25 +40,25 @@ public sealed class AlertSettings
     public required TimeSpan OutageGrace { get; init; }
 }
 
-/// <param name="values">By <see cref="Core.Channels.ChannelField.Name"/>, with the credentials.</param>
-/// <param name="problems">Gets all that is wrong, without any credential.</param>
+/// <param name="values">Keyed by <see cref="Core.Channels.ChannelField.Name"/>, including the credentials.</param>
+/// <param name="problems">Receives the validation errors, which never contain credentials.</param>
 /// <returns>Settings that have only this channel, or none if its type is invalid.</returns>
 public delegate AlertSettings ChannelReader(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems);
 
-/// <summary>Where a channel's requests go.</summary>
+/// <summary>The HTTP endpoint of a notification channel.</summary>
 public sealed class HttpTarget
 {
     public required Uri Url { get; init; }
     public HttpMethod Method { get; init; } = HttpMethod.Post;
     public ImmutableArray<(string Name, string Value)> Headers { get; init; } = [];
 
-    /// <summary>The key of the signature; empty: there is none.</summary>
+    /// <summary>The signing key, or empty for unsigned requests.</summary>
     public string Secret { get; init; } = "";
 
-    /// <summary>Null: the type of the channel says what is sent.</summary>
+    /// <summary>The body template. If null, the channel type determines the format.</summary>
     public DkronTemplate? Body { get; init; }
 
-    /// <summary>The size limit of a request body in bytes; 0: none.</summary>
+    /// <summary>The request body limit in bytes, or 0 for no limit.</summary>
     public int MaxSize { get; init; }
 
     /// <summary>Whether the body of an error response is a short code, as with Slack.</summary>
@@ -67,7 +67,7 @@ public sealed class HttpTarget
 
 public sealed class SmtpSettings
 {
-    /// <summary>Where it is configured, for messages.</summary>
+    /// <summary>The configuration section, for error messages.</summary>
     public required string Section { get; init; }
 
     public required string Host { get; init; }
@@ -77,13 +77,13 @@ public sealed class SmtpSettings
     public required string User { get; init; }
     public required string Password { get; init; }
 
-    /// <summary>PEM of the authorities that are believed besides the system's; empty: none.</summary>
+    /// <summary>CA certificates in PEM format that are trusted besides the system's. May be empty.</summary>
     public required string Authorities { get; init; }
 
-    /// <summary>The host name or IP address for EHLO; empty: detected.</summary>
+    /// <summary>The host name or IP address for EHLO. Detected if empty.</summary>
     public required string HeloName { get; init; }
 
-    /// <summary>Null: <see cref="User"/> authenticates with <see cref="Password"/>.</summary>
+    /// <summary>If null, <see cref="User"/> authenticates with <see cref="Password"/>.</summary>
     public required OAuthSettings? OAuth { get; init; }
 }
 
@@ -94,9 +94,9 @@ public sealed class OAuthSettings
     public required string ClientId { get; init; }
     public required string ClientSecret { get; init; }
 
-    /// <summary>Empty: the provider's default.</summary>
+    /// <summary>Empty for the provider's default.</summary>
     public required string Scope { get; init; }
 }
 
-/// <param name="Window">In the words of the night's page.</param>
+/// <param name="Window">The time window, in the syntax of the run report.</param>
 public sealed record DigestSettings(string Window, TimeZoneInfo Zone, JobLabel? Label, string? Owner);

@@ -6,16 +6,16 @@ using Dcron.Core.Night;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>Gives a message the form of its channel, and sends it.</summary>
+/// <summary>Formats a notification for its channel and sends it.</summary>
 public sealed partial class AlertSender(AlertSettings settings, HttpSender http, OAuthTokens tokens, TimeProvider clock, ILogger<AlertSender> log)
     : IAlertSender
 {
-    // Email has no tight size limit, but nobody reads a thousand sections.
+    // Email has no tight size limit, but a very long one is unreadable.
     private const int MailSections = 50;
 
     public required string Cluster { get; init; }
 
-    /// <summary>Where browsers reach the cluster; null: that is not known.</summary>
+    /// <summary>The cluster's public URL, or null if it is unknown.</summary>
     public required Uri? Site { get; init; }
 
     public required Func<NightQuestion, CancellationToken, Task<NightDigest>> WriteLetter { get; init; }
@@ -37,7 +37,7 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         }
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
-            // Tried again it would fail again, and hold up all that is behind it.
+            // Fail permanently: a retry would fail again and block the queue.
             Fault(log, e, channel.Name);
             return new Receipt(DeliveryState.Failed, $"internal error ({e.GetType().Name}); see the log of the sending node");
         }

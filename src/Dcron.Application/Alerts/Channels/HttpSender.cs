@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>Sends one request. Its receipt has neither the URL nor the response body, which may repeat a secret, except for an error code.</summary>
+/// <summary>Sends notification requests. A receipt omits the URL and the response body, which may contain secrets, except for an error code.</summary>
 public sealed class HttpSender(TimeProvider clock) : IDisposable
 {
     private const string TypeHeader = "Content-Type";
@@ -25,7 +25,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     public static string ContentType(HttpTarget target) => target.Headers.FirstOrDefault(IsType).Value ?? "application/json";
 
-    /// <param name="delivery">The same in each try, so that the receiver can tell what it has already; null: it is none.</param>
+    /// <param name="delivery">The delivery id, which stays the same across retries so that the receiver can deduplicate. Null omits it.</param>
     public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
         (await RequestAsync(target, body, delivery, cancel)).Receipt;
 
@@ -118,7 +118,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         if (delivery is not null) request.Headers.Add("X-Dcron-Delivery", delivery);
         if (target.Secret.Length == 0) return request;
 
-        // The time is signed too, so that a request which was overheard is good for no later one.
+        // The timestamp is signed too, to prevent replay attacks.
         var time = clock.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
         byte[] signed = [.. Encoding.ASCII.GetBytes(time + "."), .. body];
         request.Headers.Add("X-Dcron-Timestamp", time);
