@@ -40,12 +40,17 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
     }
 
     /// <summary>Returns the matching armed, running and waiting executions, unsorted.</summary>
-    private static IEnumerable<ExecutionView> Open(JobReadModel all, ExecutionQuery query) =>
-        from open in query.Job is { } job ? all.OpenOf(job) : all.Open
-        where (query.Node is null || open.Attempts.Any(a => a.Id.Node == query.Node))
-            && (query.Trigger is not { } trigger || open.Trigger == trigger)
-            && !(open.Id.Due < query.From) && !(open.Id.Due > query.To)
-        select open;
+    private static IEnumerable<ExecutionView> Open(JobReadModel all, ExecutionQuery query)
+    {
+        return (query.Job is { } job ? all.OpenOf(job) : all.Open).Where(open => Matches(open));
+
+        bool Matches(ExecutionView open)
+        {
+            if (query.Node is not null && !open.Attempts.Any(a => a.Id.Node == query.Node)) return false;
+            if (query.Trigger is { } trigger && open.Trigger != trigger) return false;
+            return !(open.Id.Due < query.From || open.Id.Due > query.To);
+        }
+    }
 
     private static int Compare(ExecutionId a, ExecutionId b)
     {

@@ -37,12 +37,15 @@ public static class Masking
 
     /// <summary>Rejects a job that has the mask in place of a value, unless the stored job has that same value. Returns null if the job may be saved.</summary>
     /// <param name="caller">Without authentication nothing is masked, so the mask text is an ordinary value.</param>
-    public static string? WhyNot(Caller caller, JobDefinition job, JobDefinition? stored) =>
-        caller.Kind != CallerKind.Anonymous
-        && Values(job).Where(one => one.Value == Mask).Except(stored is null ? [] : Values(stored)).Select(one => one.Field).ToList() is { Count: > 0 } fields
-            ? $"job '{job.Name}' has the masked value '{Mask}' for {string.Join(", ", fields)}, as shown to viewers and operators; "
-                + "supply the real values, or export the job as an editor"
-            : null;
+    public static string? WhyNot(Caller caller, JobDefinition job, JobDefinition? stored)
+    {
+        if (caller.Kind == CallerKind.Anonymous) return null;
+        var masked = Values(job).Where(one => one.Value == Mask);
+        var fields = masked.Except(stored is null ? [] : Values(stored)).Select(one => one.Field).ToList();
+        if (fields.Count == 0) return null;
+        return $"job '{job.Name}' has the masked value '{Mask}' for {string.Join(", ", fields)}, as shown to viewers and operators; "
+            + "supply the real values, or export the job as an editor";
+    }
 
     private static JobDefinition Hide(JobDefinition job) => DkronExtraFields.Of(job).WithoutValues()
         .In(JobFields.Secret.WithTexts(job with { Work = Hide(job.Work), Inputs = [.. job.Inputs.Select(Hide)] }, Mask));

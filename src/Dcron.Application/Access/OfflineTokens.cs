@@ -36,9 +36,17 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         }
     }
 
-    public bool Accepts(string? text) => Token.TryParse(text, out var token, out _) && Read().Split('\n').Any(line =>
-        line.Split(' ') is [var hash, var expiry] && token.Matches(hash)
-        && long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds) && clock.GetUtcNow().ToUnixTimeSeconds() < seconds);
+    public bool Accepts(string? text)
+    {
+        if (!Token.TryParse(text, out var token, out _)) return false;
+        foreach (var line in Read().Split('\n'))
+        {
+            if (line.Split(' ') is not [var hash, var expiry] || !token.Matches(hash)) continue;
+            if (long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds) && clock.GetUtcNow().ToUnixTimeSeconds() < seconds) return true;
+        }
+
+        return false;
+    }
 
     private string Read()
     {

@@ -49,7 +49,11 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private static Pause? WithCooldown(JobView job) =>
         job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until) ? new Pause(job.UpdatedAt, "") { Until = until } : job.Pause;
 
-    private IEnumerable<JobView> Views(JobId? job) => job is not { } name ? jobs.Current.Jobs : jobs.Current.Find(name) is { } one ? [one] : [];
+    private IEnumerable<JobView> Views(JobId? job)
+    {
+        if (job is not { } name) return jobs.Current.Jobs;
+        return jobs.Current.Find(name) is { } one ? [one] : [];
+    }
 
     // Keeps the previous calendars while no scheduler is available.
     private async Task<CalendarCatalogue> CalendarsAsync(DateTimeOffset now, CancellationToken cancel)

@@ -40,15 +40,21 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     public void Dispose() => http.Dispose();
 
-    internal static string Describe(HttpRequestException e) => "connection failed: " + (
-        e.InnerException is SocketException socket ? socket.Message
-        : e.HttpRequestError == HttpRequestError.SecureConnectionError ? "the server does not support TLS, or its certificate is not trusted"
-        : $"transport error ({e.HttpRequestError})");
+    internal static string Describe(HttpRequestException e) => "connection failed: " + (e switch
+    {
+        { InnerException: SocketException socket } => socket.Message,
+        { HttpRequestError: HttpRequestError.SecureConnectionError } => "the server does not support TLS, or its certificate is not trusted",
+        _ => $"transport error ({e.HttpRequestError})",
+    });
 
     /// <summary>Whether the text is a code such as <c>channel_is_archived</c>, and not an echo of a secret.</summary>
-    internal static bool IsErrorCode(string text, IEnumerable<string> secrets) =>
-        text.Length <= MaxErrorCode && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_')
-        && !secrets.Any(secret => secret.Length > 0 && (secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal)));
+    internal static bool IsErrorCode(string text, IEnumerable<string> secrets)
+    {
+        var isSnakeCase = text.Length <= MaxErrorCode && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_');
+        return isSnakeCase && !secrets.Any(secret => secret.Length > 0 && Overlaps(secret));
+
+        bool Overlaps(string secret) => secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal);
+    }
 
     private static string Through(Uri url) => ProxyRules.NameOf(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
 
