@@ -17,7 +17,7 @@ namespace Dcron.Application;
 
 public static class ApplicationServices
 {
-    /// <summary>The use cases. A scope is one request or one open page, and its services act for its <see cref="CallerContext"/>.</summary>
+    /// <summary>Registers the use cases. A scope is one request or one open UI page, and its services act for its <see cref="CallerContext"/>.</summary>
     public static IServiceCollection AddDcronApplication(this IServiceCollection services) => services
         .AddSingleton<Sessions>()
         .AddSingleton<CallerViews>()
@@ -51,7 +51,7 @@ public static class ApplicationServices
         .AddScoped<DkronJobs>()
         .AddScoped<DkronImporter>();
 
-    // These keep calendars and nodes from one request to the next.
+    // These services cache calendars and nodes, so they are shared across requests.
     private static T Shared<T>(IServiceProvider services, Func<CallerView, T> part) => services.GetRequiredService<CallerContext>().Caller is { } caller
         ? part(services.GetRequiredService<CallerViews>().Of(caller))
         : ActivatorUtilities.CreateInstance<T>(services);

@@ -5,7 +5,7 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Calls an address for as long as due work can start: when all nodes are down, only somebody outside can raise the alarm.</summary>
+/// <summary>A dead man's switch: pings a URL while due work can start. If all nodes are down, only an external monitor can raise an alert.</summary>
 public sealed partial class Heartbeat(
     Reloadable<AlertSettings> settings, HttpSender http, IServiceProvider services, TimeProvider clock, ILogger<Heartbeat> log)
     : BackgroundService

@@ -6,8 +6,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>The state of every job as gauges. They are read from an API node's projection, so a scrape never waits for the scheduler.</summary>
-/// <param name="createWarner">Called at the start, because its client needs a running actor system.</param>
+/// <summary>Publishes every job's state as gauges. They come from the read model, so a scrape never waits for the scheduler.</summary>
+/// <param name="createWarner">Called in StartAsync, because its client needs a running actor system.</param>
 public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner, TimeProvider clock) : IHostedService, IDisposable
 {
     public const string Name = "Dcron.Jobs";
@@ -15,7 +15,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     /// <summary>The metrics library reserves memory for this many series of each gauge.</summary>
     public const int MaxJobs = 20_000;
 
-    // Reading the projection makes the scheduler build views of its most frequent jobs, which costs more than firing them.
+    // Reading the read model makes the scheduler build views of its most frequent jobs, which costs more than running them.
     private static readonly TimeSpan KeepFor = TimeSpan.FromSeconds(10);
 
     private readonly Meter meter = new(Name);
@@ -36,7 +36,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
         return Task.CompletedTask;
     }
 
-    /// <summary>Reads the nodes. Without it, a scrape would judge jobs by the nodes of the previous one.</summary>
+    /// <summary>Refreshes the node list. Otherwise a scrape would evaluate jobs against the previous scrape's nodes.</summary>
     public Task PrepareAsync(CancellationToken cancel) => Recent is null ? warner.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -47,7 +47,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
     {
         if (Recent is { } known) return known;
 
-        // Without a scheduler the state is unknown, and an old value would read as healthy.
+        // Without a scheduler the state is unknown, and a stale value would look healthy.
         if (jobs.Current is not { Complete: true, StaleSince: null } picture) return new Sample(0, [], [], []);
         var blockers = warner.Value.LatestBlockers();
         return latest = new Sample(

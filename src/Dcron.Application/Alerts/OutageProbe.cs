@@ -10,34 +10,34 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>What is wrong with the cluster as one node sees it; each null: nothing that it knows.</summary>
-/// <param name="Warning">Of a store that still serves.</param>
+/// <summary>Cluster problems as one node sees them. Each is null if no such problem is known.</summary>
+/// <param name="Warning">A problem with a store that is still available.</param>
 public sealed record Outage(string? Scheduler, string? Store, string? Warning)
 {
-    /// <summary>A whole node, or the scheduler, does not start due work.</summary>
+    /// <summary>Whether a whole node, or the scheduler, is failing to start due work.</summary>
     public bool IsStalled { get; init; }
 
-    /// <summary>It is a reported error, and not a missing response, so a node that is still starting does not explain it.</summary>
+    /// <summary>True for a reported error, as opposed to a timeout that a starting node could explain.</summary>
     public bool IsConfirmed { get; init; }
 }
 
-/// <summary>What <see cref="OutageWatch"/> asks.</summary>
+/// <summary>The checks that <see cref="OutageWatch"/> performs.</summary>
 public interface IOutageProbe
 {
-    /// <summary>Whether this node is the one that notifies.</summary>
+    /// <summary>Whether this node sends the outage notifications.</summary>
     bool IsSpokesman { get; }
 
     Task<Outage> LookAsync(CancellationToken cancel);
 }
 
-/// <summary>Finds out whether scheduler and store are there.</summary>
+/// <summary>Checks whether the scheduler and the store are available.</summary>
 public sealed class OutageProbe(
     ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? store = null) : IOutageProbe
 {
-    // A cluster in which nothing is due writes nothing, and would not notice that its store is gone.
+    // An idle cluster writes nothing, so it needs a query to notice that its store is down.
     private static readonly ExecutionQuery Nothing = new() { Job = JobId.Of("dcron-store-probe") };
 
-    /// <summary>Of the nodes that reach each other one tells: the oldest with role scheduler, else with role api.</summary>
+    /// <summary>One of the reachable nodes notifies: the oldest scheduler node, or else the oldest API node.</summary>
     public bool IsSpokesman
     {
         get
@@ -85,7 +85,7 @@ public sealed class OutageProbe(
         }
         catch (SchedulerUnavailableException e)
         {
-            // Without a cause nobody was there to ask, which says nothing of the store.
+            // Without an inner exception, no node was available to ask, so the store's state is unknown.
             return e.InnerException is null ? null : Redaction.HideInText(e.Message);
         }
     }

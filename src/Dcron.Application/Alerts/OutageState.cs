@@ -5,7 +5,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>What a node tells by itself, in a file of its own: started again it repeats nothing, and still tells that the outage is over.</summary>
+/// <summary>Persists the outage alerts that this node sends itself. After a restart, it neither repeats them nor omits their resolution.</summary>
 public sealed partial class OutageState
 {
     private static readonly JsonSerializerOptions Form = new() { IgnoreReadOnlyProperties = true, RespectRequiredConstructorParameters = true };
@@ -22,10 +22,10 @@ public sealed partial class OutageState
 
     public AlertState Book { get; private set; }
 
-    /// <summary>Since when each outage has lasted. It is here because one outage can outlast several hosts of a process.</summary>
+    /// <summary>When each outage began. It is kept here because an outage can outlast several host restarts within one process.</summary>
     internal ClusterIncidents Incidents { get; } = new();
 
-    /// <summary>It has something that the scheduler's book has not.</summary>
+    /// <summary>Whether there are alerts or deliveries that the scheduler has not recorded.</summary>
     public bool HasNews { get; private set; }
 
     private string FilePath => Path.Combine(options.DataDir, "outage.json");
@@ -52,7 +52,7 @@ public sealed partial class OutageState
         PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(Book.Whole, Form));
     });
 
-    // A full disk may be the very trouble that is to be told.
+    // File errors must not block alerts: a full disk may be the very incident to report.
     private void Guarded(Action use)
     {
         try

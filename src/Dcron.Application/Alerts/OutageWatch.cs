@@ -7,20 +7,20 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Tells what the scheduler cannot: that it is away, or its store. It needs neither, and has its messages recorded when both are back.</summary>
+/// <summary>Sends alerts when the scheduler or its store is down. It depends on neither, and has its alerts recorded once both recover.</summary>
 public sealed partial class OutageWatch(
     Reloadable<AlertSettings> settings, DcronSettings node, OutageState own, Alerting alerting, IServiceProvider services, TimeProvider clock,
     ILogger<OutageWatch> log)
     : BackgroundService
 {
-    // A node that has just started may have to join, and the scheduler to recover.
+    // A node that has just started needs time to join, and the scheduler needs time to recover.
     private static readonly TimeSpan FirstGrace = TimeSpan.FromMinutes(1);
 
     private bool wasWell;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Asked for only now that the actors are up.
+        // Resolved here because it needs the running actors.
         var probe = services.GetRequiredService<IOutageProbe>();
         using var timer = new PeriodicTimer(PeriodOf(settings.Value), clock);
         using var reloads = settings.Subscribe(current => timer.Retime(PeriodOf(current)));
@@ -41,7 +41,7 @@ public sealed partial class OutageWatch(
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
-                // Whatever goes wrong here must not end the node.
+                // An error here must not stop the node.
                 if (e is not SchedulerUnavailableException) Fault(log, e);
             }
         }
@@ -54,9 +54,9 @@ public sealed partial class OutageWatch(
         wasWell |= outage is { Scheduler: null, Store: null };
         var grace = wasWell || outage.IsConfirmed || settings.Value.OutageGrace > FirstGrace ? settings.Value.OutageGrace : FirstGrace;
         var store = outage.Store ?? outage.Warning;
-        // A store that is known to be the cause needs no second alert for its effect.
+        // If a store failure is the confirmed cause, do not also alert that the scheduler is missing.
         Note(AlertKind.NoScheduler, outage is { IsConfirmed: true, Store: not null } && !IsTold(AlertKind.NoScheduler) ? null : outage.Scheduler);
-        // That the journal takes writes again, only a scheduler can say.
+        // Only a scheduler can confirm that the journal accepts writes again.
         if (outage.Scheduler is null || !IsTold(AlertKind.StoreTrouble)) Note(AlertKind.StoreTrouble, store);
 
         void Note(AlertKind kind, string? wrong)

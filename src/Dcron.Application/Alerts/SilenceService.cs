@@ -11,7 +11,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>Silences and acknowledgements. A caller who is limited to labels affects only the alerts of their own jobs.</summary>
+/// <summary>Silences and acknowledgements. A label-restricted caller affects only the alerts of their own jobs.</summary>
 public sealed class SilenceService(CallerContext access, IAlertClient alerts, GuardedClient client)
 {
     public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) => (await ShowAsync(access.Demand(Right.See), cancel)).Silences;
@@ -71,13 +71,13 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         return caller.IsLimited ? [.. answer.Open.Select(AlertService.WithoutOthers)] : answer.Open;
     }
 
-    // The caller is not told that it exists.
+    // Only the audit log shows the denial. The response does not reveal that the resource exists.
     private void AuditDenial(Caller caller, Change change) =>
         _ = access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing}, and this is outside that label scope.");
 
     private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) => alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
 
-    // An earlier release would not answer at all, which looks like an outage.
+    // Checks for support first: an earlier release would not reply at all, which looks like an outage.
     private async Task<AlertsShown> AskAsync(Caller caller, AlertQuestion question, CancellationToken cancel) =>
         (await ShowAsync(caller, cancel)).SupportsSilences
             ? await alerts.AskAsync(question, cancel)

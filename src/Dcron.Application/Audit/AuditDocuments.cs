@@ -10,7 +10,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;
 
-/// <summary>Gives an entry its thing as it is and as it is to be, as a viewer would see them.</summary>
+/// <summary>Adds a resource's documents before and after a change to an audit entry, masked as for a viewer.</summary>
 internal static class AuditDocuments
 {
     public static AuditEntry With(AuditEntry entry, JobView? job, JobCommand? command)
@@ -20,7 +20,7 @@ internal static class AuditDocuments
         if (command is JobCommand.Put or JobCommand.Delete) entry = entry with { Before = Masked(before), After = Masked(after) };
         if (before is null || after is null) return entry;
 
-        // Masked, a changed password looks like no change.
+        // Compare the unmasked documents, or a changed password would look like no change.
         var changed = string.Join(", ", Changed("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after))));
         return entry.Ended(entry.Outcome, changed.Length > 0 ? $"changes {changed}" : "") with
         {

@@ -8,7 +8,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;
 
-/// <summary>Records every change and every refusal of a caller, with the thing as it was just before.</summary>
+/// <summary>Writes every change and every denial to the audit log, with the resource's previous state.</summary>
 public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key)] IDcronClient client) : IAccessObserver
 {
     public const string JobPrefix = "job/";
@@ -34,7 +34,7 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
     private static AuditEntry Entry(CallerContext access, string action, string thing, string detail = "") =>
         new AuditEntry(access.Caller.ForAudit(access.From, access.Door), action, thing) { Detail = detail }.WithTokenCreator(access.TokenCreator);
 
-    // These repair a cluster without a scheduler, lock out an intruder, or save the data of a store that is full.
+    // These actions proceed without the audit log: they repair a cluster without a scheduler, lock out an intruder, or save the data of a full store.
     private static bool CannotWait(string action) =>
         action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
 

@@ -6,7 +6,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Audit;
 
-/// <summary>The audit as far as the caller of a <see cref="CallerContext"/> may read it. Only a page without a next is the last.</summary>
+/// <summary>Reads the audit log entries that the current caller may see. A page may be short; only one without a next cursor is the last.</summary>
 public sealed class AuditReader(IAudit audit, CallerContext access)
 {
     public bool IsOn => audit.IsOn;
@@ -17,7 +17,7 @@ public sealed class AuditReader(IAudit audit, CallerContext access)
         return await audit.ListAsync(query, cursor, limit, cancel);
     }
 
-    /// <summary>By the labels that the job had at the time: its name may have been another's. Addresses, tokens and refusals are for administrators.</summary>
+    /// <summary>Filters by the labels that the job had at the time, because its name may have been reused. Only administrators see addresses, token ids and denials.</summary>
     public async Task<Page<AuditEntry>> ListOfJobAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
         var caller = access.Demand(Right.See);

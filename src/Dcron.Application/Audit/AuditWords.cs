@@ -11,7 +11,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;
 
-/// <summary>What the audit says of commands and of their answers.</summary>
+/// <summary>Describes commands and their replies for the audit log.</summary>
 internal static class AuditWords
 {
     public static string Asked(object? command) => command switch
@@ -53,9 +53,9 @@ internal static class AuditWords
         TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),
         TokenAnswer { Tokens: var tokens } => entry.Ended(AuditOutcome.Done, Parts([.. tokens.Select(Token)])),
-        // The node did not answer.
+        // The node did not respond.
         false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
-        // What was recorded of a job that is gone is deleted all the same, unless the caller is limited to labels.
+        // The history of a missing job is still deleted, unless the caller is label-restricted.
         false when caller is { IsLimited: true } => entry.Ended(AuditOutcome.Failed, "not found, or outside the caller's scope"),
         _ => entry.Done(),
     };

@@ -6,7 +6,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Backups;
 
-/// <summary>Backups, for administrators. Creating one changes nothing, but it hands out all values of all jobs, so it is audited.</summary>
+/// <summary>Creates and restores backups. Creating one changes nothing, but it is audited because it exposes every job's secret values.</summary>
 public sealed class BackupService(CallerContext access, IBackups backups)
 {
     public Task<BackupFile> CreateAsync(CancellationToken cancel) =>

@@ -4,14 +4,14 @@ using Dcron.Core.Files;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>The days that an iCalendar file gives a calendar: from the first of January of this year until some years from today.</summary>
+/// <summary>The days to import from an iCalendar file, from 1 January of this year until a number of years from today.</summary>
 public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
 {
     public const int MaxBytes = 1024 * 1024;
     public const int DefaultYears = 5;
     public const int MaxYears = 10;
 
-    /// <exception cref="RefusalException">The file is unreadable, or has no day in that period.</exception>
+    /// <exception cref="RefusalException">The file is unreadable, or has no days in that period.</exception>
     public static CalendarImport Read(byte[] file, int years, TimeProvider clock)
     {
         var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);

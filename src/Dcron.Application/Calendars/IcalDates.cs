@@ -8,22 +8,22 @@ using Ical.Net.Evaluation;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>What an iCalendar file says of the days of a time: those of its events that last whole days.</summary>
-/// <param name="Timed">Events with a time of day, which are left out.</param>
-/// <param name="Cancelled">Events that are cancelled, which are left out.</param>
+/// <summary>The days that an iCalendar file's all-day events cover within a period.</summary>
+/// <param name="Timed">The number of events that were skipped because they have a time of day.</param>
+/// <param name="Cancelled">The number of cancelled events, which were skipped.</param>
 public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, int Cancelled)
 {
-    /// <summary>A rule that is not met for so many of its steps (of days, mostly) never will be.</summary>
+    /// <summary>A recurrence rule with no match in this many increments, usually days, is assumed never to match.</summary>
     private const int MaxUnmatched = 1000;
 
-    /// <summary>In days examined. The timeout cannot be checked before the first occurrence of a series has been found.</summary>
+    /// <summary>The number of days examined. A timeout is not enough, because it cannot be checked before a series' first occurrence is found.</summary>
     private const int MaxSeriesCost = 500_000;
 
     private const int MaxOccurrences = 20_000;
     private static readonly TimeSpan LongestReading = TimeSpan.FromSeconds(5);
 
-    /// <summary>Reads the days from <paramref name="from"/> and before <paramref name="to"/>; recurring events are expanded within that time.</summary>
-    /// <returns>Null where the file cannot be read, with the reason.</returns>
+    /// <summary>Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring events are expanded.</summary>
+    /// <returns>Null if the file cannot be read. The out parameter then gives the reason.</returns>
     public static IcalDates? Read(string text, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
     {
         if (!text.Contains("BEGIN:", StringComparison.OrdinalIgnoreCase))
@@ -49,7 +49,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
             problem = new Problem("", e.Message);
             return null;
         }
-        // The library names no kinds of exceptions for text that is wrong, and throws what its parts do.
+        // The library documents no exception types for invalid input, and lets internal ones escape.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
             problem = new Problem("", $"cannot be parsed as iCalendar: {Excerpt.Within(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
@@ -64,7 +64,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         var days = ImmutableSortedSet.CreateBuilder<DateOnly>();
         var (cancelled, occurrences) = (0, 0);
         problem = null;
-        // Events of one id belong together: some of them change single occurrences of another.
+        // Events with the same UID form one series, because some override single occurrences of another.
         foreach (var series in calendars.SelectMany(calendar => calendar.Events).GroupBy(e => e.Uid))
         {
             var alone = new Calendar();
@@ -102,7 +102,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
     {
         var first = period.StartTime.Date;
         var end = period.EffectiveEndTime?.Date ?? first.AddDays(1);
-        // An event without an end lasts its day.
+        // An event without an end lasts one day.
         if (end <= first) end = first.AddDays(1);
         for (var day = first < from ? from : first; day < end && day < to; day = day.AddDays(1)) days.Add(day);
     }

@@ -6,7 +6,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>The bodies that a webhook, Slack and Teams get.</summary>
+/// <summary>Renders the request bodies for webhook, Slack and Teams channels.</summary>
 internal static class JsonForms
 {
     private static readonly JsonSerializerOptions Legible = new() { Encoder = JobDocument.WriterOptions.Encoder };
@@ -35,11 +35,11 @@ internal static class JsonForms
             + (section.Output.Length > 0 ? $"\n```\n{Plain(section.Output)}\n```" : ""));
         return JsonSerializer.SerializeToUtf8Bytes(new { text = string.Join("\n\n", sections), unfurl_links = false }, Legible);
 
-        // An output mentions nobody, and does not end its own block.
+        // Keeps job output from mentioning users or closing its code block.
         static string Plain(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").Replace('`', '\'');
     }
 
-    /// <summary>An Adaptive Card. Its text is in runs, which are not read as Markdown.</summary>
+    /// <summary>Renders an Adaptive Card. It uses text runs, which are not parsed as Markdown.</summary>
     public static byte[] Teams(Notification notification)
     {
         List<object> body = [];

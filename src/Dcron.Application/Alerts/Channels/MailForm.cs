@@ -2,7 +2,7 @@ using static System.Net.WebUtility;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>A message as HTML for mail. Styles are inline, since mail programs drop others, and fit a light ground as well as a dark one.</summary>
+/// <summary>Renders a notification as HTML email. Styles are inline because mail clients drop others, and they suit both light and dark backgrounds.</summary>
 internal static class MailForm
 {
     public static string Html(Notification notification) => $"""

@@ -4,10 +4,10 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>The recipients of one email, and the server's response to each that it refused.</summary>
+/// <summary>The recipients of one email, and the server's reply for each rejected one.</summary>
 internal sealed class MailRecipients
 {
-    // The text as configured, by address: a deferred recipient is reported in that form.
+    // Maps an address to its configured text, which is how a deferred recipient is reported.
     private readonly Dictionary<string, string> configured = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<(string Address, bool IsPermanent, string Reply)> refusals = [];
     private readonly int invalid;
@@ -31,7 +31,7 @@ internal sealed class MailRecipients
         Deferred = [.. refusals.Where(refusal => !refusal.IsPermanent).Select(refusal => configured[refusal.Address])],
     };
 
-    /// <summary>Nobody has the message, so it can be retried as a whole.</summary>
+    /// <summary>No recipient got the message, so it can be retried as a whole.</summary>
     public Receipt NoneAccepted() =>
         new(refusals.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending, string.Join(", ", Problems()));
 

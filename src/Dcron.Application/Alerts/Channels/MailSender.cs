@@ -18,7 +18,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     // RFC 5321, 4.5.3.2.6: the server may already have queued the message, so an earlier retry would deliver it twice.
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Null: the text is not one address.</summary>
+    /// <summary>Returns null unless the text is exactly one address.</summary>
     public static MailboxAddress? Mailbox(string text) =>
         !text.Any(char.IsControl) && MailboxAddress.TryParse(text, out var mailbox) && mailbox.Domain.Length > 0 ? mailbox : null;
 
@@ -145,7 +145,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
 
     private sealed class NoRecipientException() : SmtpCommandException(SmtpErrorCode.MessageNotAccepted, SmtpStatusCode.TransactionFailed, "No recipients");
 
-    /// <summary>The timeout of a session. It is extended with the last byte of the message, which the final dot follows at once.</summary>
+    /// <summary>The timeout of an SMTP session. It is extended when the last byte of the message is sent, just before the terminating dot.</summary>
     private sealed class Deadline : ITransferProgress, IDisposable
     {
         private readonly CancellationTokenSource timer, linked;

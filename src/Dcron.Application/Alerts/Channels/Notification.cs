@@ -2,8 +2,8 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>A message as people read it, whatever carries it: one section for each reason. All of it is plain text.</summary>
-/// <param name="Site">Where browsers reach the cluster; null: there are no links.</param>
+/// <summary>A notification as plain text, independent of the channel type. It has one section per cause.</summary>
+/// <param name="Site">The cluster's public URL. If null, there are no links.</param>
 public sealed record Notification(AlertMessage Message, string Cluster, Uri? Site)
 {
     internal const string RunbookFact = "Runbook";
@@ -18,23 +18,23 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
     /// <summary>Further sections are summarized in one. The default suits a chat message.</summary>
     public int MaxSections { get; init; } = 6;
 
-    /// <summary>The number of jobs or nodes that one fact names.</summary>
+    /// <summary>The maximum number of jobs or nodes that one fact lists.</summary>
     public int MaxNames { get; init; } = ShortList;
 
-    /// <summary>The length of one fact, in characters.</summary>
+    /// <summary>In characters.</summary>
     public int MaxFact { get; init; } = int.MaxValue;
 
-    /// <summary>The length of one alert's output, in characters.</summary>
+    /// <summary>In characters, per alert.</summary>
     public int MaxOutput { get; init; } = int.MaxValue;
 
-    /// <summary>The length of <see cref="ListedAlerts"/>.</summary>
+    /// <summary>The maximum length of <see cref="ListedAlerts"/>.</summary>
     public int MaxAlerts { get; init; } = int.MaxValue;
 
     public string Title => Message.Delivery.Title;
 
     public string Subject => $"[{Cluster}] {Title}";
 
-    /// <summary>The worst news in it.</summary>
+    /// <summary>The most severe alert.</summary>
     public Alert First => reasons[0][0];
 
     public IEnumerable<Section> Sections
@@ -58,7 +58,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
         return [.. Message.Alerts.Where(listed.Contains).Select(alert => alert with { Output = OutputOf(alert) })];
     }
 
-    /// <summary>The end of the output, where the error usually is.</summary>
+    /// <summary>Returns the end of the output, where the error usually is.</summary>
     public string OutputOf(Alert alert)
     {
         if (alert.Output.Length <= MaxOutput) return alert.Output;
@@ -69,7 +69,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
 
     private static IEnumerable<string> DownstreamOf(List<Alert> same) => same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject));
 
-    // Decides only what is left out. The order of display stays, so that a job's latest state comes last.
+    // Only decides what is omitted. The display order is unchanged, so that a job's latest state comes last.
     private IEnumerable<List<Alert>> ByImpact() => reasons.OrderByDescending(same => (IsBad(same[0]), DownstreamOf(same).Count()));
 
     private static IEnumerable<string> LinesOf(Section section) =>
@@ -101,7 +101,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
             ("Downstream", Names(DownstreamOf(same))),
             ("Description", Shared(alert => alert.Description)),
-            // A shortened link would lead nowhere.
+            // A truncated link would be broken.
             (RunbookFact, first.Runbook.Length <= MaxFact ? Shared(alert => alert.Runbook) : ""),
             ("Affected", isLong ? affected : ""),
             ("Output from", many && OutputOf(first).Length > 0 ? first.Subject : ""),

@@ -21,7 +21,7 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         await oneRequest.WaitAsync(cancel);
         try
         {
-            // A reload creates new settings, and so drops the token.
+            // A configuration reload creates new settings, which invalidates the token.
             if (cached is { } token && token.Settings == settings && clock.GetElapsedTime(token.RequestedAt) < token.UsableFor) return token.Value;
             return (cached = await RequestAsync(settings, cancel)).Value;
         }
@@ -70,7 +70,7 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         }
     }
 
-    // Only the standard error code and Microsoft Entra's number: the description may repeat the request.
+    // Uses only the standard error code and Microsoft Entra's number, because the description may echo the request.
     private static string ErrorOf(JsonElement json, OAuthSettings settings)
     {
         var code = $"{Member(json, "error")}";

@@ -17,7 +17,7 @@ internal static class SizeLimit
         return body;
     }
 
-    // Output goes first, because the link leads to it. Which jobs failed and why goes last.
+    // Output is dropped first, because the link leads to it. The failed jobs and their causes are dropped last.
     private static IEnumerable<Notification> Shortened(Notification next)
     {
         foreach (var length in OutputLengths)

@@ -18,7 +18,7 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
 
     public IAuthenticationSecretDetector? AuthenticationSecretDetector { get; set; }
 
-    /// <summary>The code and text of the latest 4xx or 5xx reply since authentication began; null: there was none.</summary>
+    /// <summary>The code and text of the latest 4xx or 5xx reply since authentication began, or null.</summary>
     public string? LastRefusal { get; private set; }
 
     public static bool IsPermanent(SmtpStatusCode status) => (int)status >= 500;
@@ -29,7 +29,7 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
         if (token is not null) secrets.AddRange(Base64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
     }
 
-    /// <summary>One line without credentials. A server may quote the command that it refuses, whole or truncated.</summary>
+    /// <summary>Returns one line without credentials. A server may quote the command that it rejects, whole or truncated.</summary>
     public string Clean(string text)
     {
         var masked = secrets.Aggregate(text, (rest, secret) => rest.Replace(secret, SecretNames.Mask, StringComparison.Ordinal));

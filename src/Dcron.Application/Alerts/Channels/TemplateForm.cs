@@ -5,10 +5,10 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>The body of a channel of type <c>http</c>.</summary>
+/// <summary>Renders the body template of an <c>http</c> channel.</summary>
 public static class TemplateForm
 {
-    // A pager finds its incident by the subject, so a test must not have that of a real job. No job name has a colon.
+    // Paging services identify an incident by its subject, so a test must not use a real job's. Job names cannot contain a colon.
     private const string TestSubject = "dcron:test";
 
     private static readonly Dictionary<string, Func<Notification, string>> Values = new()
@@ -32,7 +32,7 @@ public static class TemplateForm
 
     public static readonly ImmutableArray<string> Variables = [.. Values.Keys];
 
-    /// <summary>Values are made fit for the type of the content unasked: else the first quote in an output would break the message that tells of it.</summary>
+    /// <summary>Escapes values for the content type automatically. Otherwise a quote in job output would break the notification.</summary>
     public static byte[] Of(Notification notification, HttpTarget target)
     {
         var type = HttpSender.ContentType(target).ToLowerInvariant();
@@ -43,7 +43,7 @@ public static class TemplateForm
     /// <summary>Whether the template triggers and resolves incidents.</summary>
     public static bool Resolves(HttpTarget target) => target.Body is { } body && body.Fill(name => name == "Action" ? name : "") != body.Fill(_ => "");
 
-    /// <summary>The template is sent as JSON but does not give any, as when a value lacks its quotes.</summary>
+    /// <summary>Whether the content type is JSON but the template produces invalid JSON, for example because a value is not quoted.</summary>
     public static bool GivesInvalidJson(HttpTarget target)
     {
         var sample = target.Body?.Fill(name => name == "Count" ? "1" : "x") ?? "";

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Application.Alerts.Managed;
 
-/// <summary>The channels in effect on this node: those of its configuration files, and the managed ones. It follows changes of both.</summary>
+/// <summary>The effective channels on this node: those from its configuration files, and the managed ones. It tracks changes to both.</summary>
 public sealed partial class ChannelDirectory
 {
     private readonly Lock gate = new();

@@ -13,26 +13,26 @@ public enum ChannelStatus
     Failing,
 }
 
-/// <summary>A channel as callers see it.</summary>
-/// <param name="Managed">Null: it is in a configuration file.</param>
+/// <summary>A notification channel and its status.</summary>
+/// <param name="Managed">Null if the channel is defined in a configuration file.</param>
 /// <param name="Problem">Empty if the status is ok.</param>
 public sealed record ChannelInfo(string Name, string Type, string Receives, ManagedChannel? Managed, ChannelStatus Status, string Problem)
 {
-    /// <summary>The latest delivery that was attempted.</summary>
+    /// <summary>The most recently attempted delivery.</summary>
     public Delivery? Latest { get; init; }
 }
 
-/// <summary>The notification channels with their status. It checks no rights.</summary>
+/// <summary>Lists the notification channels with their status. It performs no authorization.</summary>
 public sealed class ChannelList(IChannelClient client, ChannelCopy copy, ChannelDirectory directory, IAlertClient alerts)
 {
-    /// <summary>By name. A managed channel comes before the one in a file that overrides it.</summary>
+    /// <summary>Sorted by name. A managed channel precedes the file-defined channel that overrides it.</summary>
     public async Task<IReadOnlyList<ChannelInfo>> ReadAsync(CancellationToken cancel)
     {
         await client.LoadAsync(cancel);
         var before = copy.Current.Value.Channels;
         var shown = await alerts.AskAsync(new ShowAlerts([], "", "", 0), cancel);
         var managed = copy.Current.Value.Channels;
-        // The scheduler's files count, and this node may not have the same ones.
+        // The active scheduler's configuration files apply, and they may differ from this node's.
         var inFiles = shown.Channels
             .Where(view => directory.FromFiles.Policy.Find(view.Name) is not null || !before.Concat(managed).Any(channel => channel.Name == view.Name))
             .Select(view => new ChannelInfo(view.Name, view.Type, view.Gets, null, ChannelStatus.Ok, ""));

@@ -14,10 +14,10 @@ namespace Dcron.Application.Alerts.Managed;
 /// <param name="Unreached">The nodes that did not confirm the change in time.</param>
 public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> Unreached);
 
-/// <summary>Lists the notification channels, and changes the managed ones. A credential is encrypted here, and nothing returns it.</summary>
+/// <summary>Lists notification channels and edits the managed ones. Credentials are encrypted here and never returned.</summary>
 public sealed class ChannelService(CallerContext access, IChannelClient client, ChannelCopy copy, ChannelDirectory directory, ChannelList list)
 {
-    /// <summary>Whether an email channel can do without a mail server of its own.</summary>
+    /// <summary>Whether an email channel may omit its own mail server.</summary>
     public bool HasDefaultMailServer
     {
         get
@@ -38,7 +38,7 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         (await ListAsync(cancel)).FirstOrDefault(info => info.Name == name) ?? throw NotFound(name);
 
     /// <summary>Creates or replaces a channel. Credentials that <paramref name="given"/> omits are kept, unless their destination changes.</summary>
-    /// <param name="revision">The revision that the caller has edited, or 0 for a new channel. Null: any.</param>
+    /// <param name="revision">The revision that the caller edited, 0 for a new channel, or null to skip the check.</param>
     public async Task<ChannelSaved> PutAsync(string name, Values given, long? revision, CancellationToken cancel)
     {
         var change = new Change("channel.put", $"channel/{Excerpt.Of(name)}");
