@@ -65,8 +65,11 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner,
         ];
     }
 
-    private static double? HealthOf(JobView job, JobProblem? blocker) =>
-        JobFindings.IsStoppedOnPurpose(job, blocker) ? null : JobFindings.Of(job, blocker) is null ? 1 : 0;
+    private static double? HealthOf(JobView job, JobProblem? blocker)
+    {
+        if (JobFindings.IsStoppedOnPurpose(job, blocker)) return null;
+        return JobFindings.Of(job, blocker) is null ? 1 : 0;
+    }
 
     private sealed record Sample(long TakenAt, Measurement<double>[] Health, Measurement<double>[] LastSuccess, Measurement<double>[] LastDuration);
 }
