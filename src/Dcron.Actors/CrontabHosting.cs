@@ -13,7 +13,7 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
 
-/// <summary>Starts the actors that run a node's plain crontab lines: in a system of their own, which needs no cluster, store or certificate.</summary>
+/// <summary>Starts the actors for a node's per-node crontab lines, in a separate actor system that needs no cluster, store or certificate.</summary>
 public static class CrontabHosting
 {
     private const string ScanIsStuck = "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
@@ -21,7 +21,7 @@ public static class CrontabHosting
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ScanEvery = TimeSpan.FromSeconds(1);
 
-    /// <param name="folder">For the planner's and the executor's files.</param>
+    /// <param name="folder">The directory for the planner's and the executor's files.</param>
     /// <param name="watch">Called once this process owns the directory.</param>
     public static AkkaConfigurationBuilder WithLocalJobs(
         this AkkaConfigurationBuilder builder, DcronSettings settings, NodeCrontabs crontabs, string folder, Func<ICrontabWatcher> watch, TimeProvider clock) =>

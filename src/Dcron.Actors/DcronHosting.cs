@@ -43,15 +43,15 @@ public static class DcronHosting
     private static readonly TimeSpan StrikeOffWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan DetachWithin = TimeSpan.FromSeconds(1);
 
-    /// <summary>What every member has; it comes first.</summary>
-    /// <param name="members">Where the membership table lives; null: this node keeps none.</param>
+    /// <summary>Adds the actors that every member runs. Call it first.</summary>
+    /// <param name="members">The store of the membership table, or null if this node uses none.</param>
     public static AkkaConfigurationBuilder WithMembership(
         this AkkaConfigurationBuilder builder, DcronSettings settings, ClusterContact contact, IMemberStore? members, TimeProvider clock) => builder
         .AddHocon(DcronSerialization.Config(), HoconAddMode.Prepend)
         .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
         .WithActors((system, registry) =>
         {
-            // A mediator that is not there from the start misses whatever is published before it is.
+            // Start the mediator first, or it misses messages published before it exists.
             DistributedPubSub.Get(system);
             var failover = Props.Create(() => new SingletonFailover($"/user/{SchedulerHosting.ManagerName}", $"/user/{SchedulerHosting.ProxyName}"));
             system.EventStream.Subscribe(system.ActorOf(failover, "succession"), typeof(MembershipMode));
@@ -66,7 +66,7 @@ public static class DcronHosting
             system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
         });
 
-    /// <summary>For nodes with role scheduler.</summary>
+    /// <summary>Starts the history writer, on scheduler nodes.</summary>
     public static AkkaConfigurationBuilder WithHistory(
         this AkkaConfigurationBuilder builder, DcronSettings settings, PackedHistory store, FormatGate formats, TimeProvider clock) =>
         builder.WithActors((system, _) =>
@@ -75,7 +75,7 @@ public static class DcronHosting
             system.ActorOf(Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge)), ClusterPeers.HistoryName);
         });
 
-    /// <summary>For nodes with role scheduler.</summary>
+    /// <summary>Starts the watchdog, on scheduler nodes.</summary>
     public static AkkaConfigurationBuilder WithWatchdog(this AkkaConfigurationBuilder builder, TimeProvider clock) => builder.WithActors((system, _) =>
     {
         var mediator = DistributedPubSub.Get(system).Mediator;
@@ -93,7 +93,7 @@ public static class DcronHosting
         Draining.RegisterFarewell(system, executor, stoppedBy => Draining.ReportStopAsync(system, self, stoppedBy));
     });
 
-    /// <summary>Dcron's own transport where certificates or linked executors need it, and the gateway for the latter. It needs the scheduler's proxy.</summary>
+    /// <summary>Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked executors. Requires the scheduler's proxy.</summary>
     public static AkkaConfigurationBuilder WithTransport(this AkkaConfigurationBuilder builder, DcronSettings settings, NodeTrust? trust, TimeProvider clock)
     {
         var gateway = settings.TakesLinks ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously) : null;
@@ -108,7 +108,7 @@ public static class DcronHosting
         });
     }
 
-    /// <summary>Keeps the node's read model of all jobs; for nodes with role api.</summary>
+    /// <summary>Starts the actor that maintains the read model of all jobs, on API nodes.</summary>
     public static void StartProjection(ActorSystem system, IReadOnlyActorRegistry registry, JobProjection projection, TimeProvider clock)
     {
         var scheduler = registry.Get<SchedulerProxy>();
@@ -116,7 +116,7 @@ public static class DcronHosting
     }
 
     /// <summary>The client of a running node.</summary>
-    /// <param name="projection">Is to show what the client changes; null: the node has none.</param>
+    /// <param name="projection">The read model to refresh after changes, or null if the node has none.</param>
     public static IDcronClient CreateClient(ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings, TimeProvider clock, JobProjection? projection = null) =>
         new DcronClient(
             registry.Get<SchedulerProxy>(), registry.Get<NodeDirectoryActor>(), new ClusterPeers(system), settings.ClientTimeout, clock, projection);
@@ -136,7 +136,7 @@ public static class DcronHosting
         var membership = system.ActorOf(
             Props.Create(() => new MembershipActor(self, keeper, store, effects, stableAfter, clock, new BootClock())), ClusterPeers.MembershipName);
 
-        // After it has left, whoever starts next need not wait to see that it is gone.
+        // Deregister on graceful shutdown, so that the next node to start need not wait to detect that this one is gone.
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "leave-in-order", () =>
         {
@@ -156,7 +156,7 @@ public static class DcronHosting
     internal static IActorRef StartExecutor(
         ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock, NodeCrontabs? crontabs)
     {
-        // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
+        // Fail at startup, not at the first job, if this file is unusable or the node is already running.
         using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log, fallback: settings.Fallback);
         var rules = RulesOf(RunnerSettings.Read(system.Settings.Config));
         var connectors = peers.AreLocal ? [] : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
@@ -172,7 +172,7 @@ public static class DcronHosting
         NodeRules RulesOf(RunnerOptions options) => NodeRules.Of(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
     }
 
-    // Before the executor exists, which must have adopted everything when a scheduler asks for its ledger.
+    // Runs before the executor is created, because adoption must be complete when a scheduler requests the ledger.
     private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation incarnation, TimeProvider clock)
     {
         var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.Adopts)

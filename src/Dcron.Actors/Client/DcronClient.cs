@@ -17,10 +17,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Client;
 
-/// <summary><see cref="IDcronClient"/> over the cluster: the scheduler by its singleton proxy, the history by whichever scheduler node answers.</summary>
+/// <summary>The cluster's <see cref="IDcronClient"/>. It reaches the scheduler through its singleton proxy, and the history through any scheduler node that responds.</summary>
 public sealed partial class DcronClient : IDcronClient
 {
-    /// <summary>A place in the queue behind this one is not told.</summary>
+    /// <summary>Queue positions beyond this limit are not reported.</summary>
     private const int MaxQueued = 1000;
 
     private static readonly TimeSpan DirectoryTimeout = TimeSpan.FromSeconds(2);
@@ -36,7 +36,7 @@ public sealed partial class DcronClient : IDcronClient
 
     /// <param name="scheduler">The singleton's proxy.</param>
     /// <param name="directory">This node's node directory.</param>
-    /// <param name="projection">Tells which executions are not over, and is to show what is changed here; null: this node has none.</param>
+    /// <param name="projection">The read model, which identifies unfinished executions and is refreshed after changes. Null if this node has none.</param>
     public DcronClient(IActorRef scheduler, IActorRef directory, IPeers peers, TimeSpan timeout, TimeProvider clock, JobProjection? projection = null)
     {
         (this.scheduler, this.directory, this.peers, this.timeout, this.clock, this.projection) = (scheduler, directory, peers, timeout, clock, projection);
@@ -79,7 +79,7 @@ public sealed partial class DcronClient : IDcronClient
         _ => null,
     };
 
-    // The scheduler checks this too, unless it is of release 0.2.0: that one would drop the fields that it does not know, and accept the rest.
+    // The scheduler checks this too, except in release 0.2.0, which would drop unknown fields and accept the rest.
     private string? WhyHeldBack(string kind, string name, string? feature) =>
         feature is not null && FormatGate.HoldersAmong(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders
             ? FormatGate.ExplainRefusal(kind, name, feature, holders)
@@ -163,7 +163,7 @@ public sealed partial class DcronClient : IDcronClient
         CancellationToken cancel)
     {
         var range = (await AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel)).Range;
-        // What has begun, or ended, since the job was looked at first would be missing from both.
+        // Read the job again, or executions that started or ended since the first read would be missing from both sources.
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job.Definition.Name) { WithRuns = true }, cancel);
         if (Bound(found) is { } current) job = current with { Open = await WithQueuesAsync(current.Open, cancel) };
         return Accounting.Of(job, ExecutionFacts.Whole(range, found.Closed, from, to), from, to, clock.Now(), candidates);
@@ -212,7 +212,7 @@ public sealed partial class DcronClient : IDcronClient
 
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
     {
-        // Only scheduler-role nodes hear how busy the executors are; without one, this node's own view has to do.
+        // Only scheduler nodes know the executors' load. Without one, fall back to this node's own view.
         foreach (var asked in peers.Directories().Take(1).Append(directory))
         {
             try
@@ -221,7 +221,7 @@ public sealed partial class DcronClient : IDcronClient
             }
             catch (AskTimeoutException)
             {
-                // The next one, then.
+                // Try the next node directory.
             }
         }
 
@@ -269,7 +269,7 @@ public sealed partial class DcronClient : IDcronClient
             }
             catch (AskTimeoutException)
             {
-                return null; // an unreachable node, or one of a release that does not know the question
+                return null; // The node is unreachable, or its release does not support this query.
             }
         }
     }
@@ -283,7 +283,7 @@ public sealed partial class DcronClient : IDcronClient
             {
                 var answer = await history.Ask<object>(message, timeout / 2, cancel);
                 if (answer is T expected) return expected;
-                // Every history would say the same.
+                // Every other node would return the same error.
                 if (answer is HistoryFailed { TooMuch: true } much) throw new TooManyDueTimesException(much.Reason);
                 last = new SchedulerUnavailableException(answer is HistoryFailed failed ? failed.Reason : $"unexpected response {answer.GetType().Name}");
             }

@@ -2,10 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>
-/// How far the partitions are with a rule that holds for the whole cluster: which of them have yet to record its latest version, when to
-/// tell it to them again, and who waits until all of them have.
-/// </summary>
+/// <summary>Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it, and which requests wait for all of them.</summary>
 internal sealed class Acknowledgements(int partitions)
 {
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(2);
@@ -14,20 +11,20 @@ internal sealed class Acknowledgements(int partitions)
     private readonly List<Waiting> waiting = [];
     private long version;
 
-    /// <summary>When one of them is to be told again; null: all have recorded the latest version.</summary>
+    /// <summary>The time of the next resend, or null if all partitions have recorded the latest version.</summary>
     public DateTimeOffset? Next => tellAt.Count == 0 ? null : tellAt.Values.Min();
 
-    /// <summary>All are to record this version, and to say so again where they have: what they took back for it may not be answered yet.</summary>
+    /// <summary>Requests an acknowledgement of this version from every partition, even those that recorded it, because their revocations may still be unconfirmed.</summary>
     public void Ask(long latest)
     {
         version = latest;
         for (var i = 0; i < partitions; i++) AskAgain(i);
     }
 
-    /// <summary>It has come up anew, and knows nothing of what it was told before.</summary>
+    /// <summary>Requests an acknowledgement from a restarted partition, which has lost earlier requests.</summary>
     public void AskAgain(int partition) => tellAt[partition] = DateTimeOffset.MinValue;
 
-    /// <summary>Those to be told now: for the first time, or because they have not answered for a while.</summary>
+    /// <summary>Returns the partitions to send to now, either for the first time or after a timeout.</summary>
     public IReadOnlyList<int> TakeDue(DateTimeOffset now)
     {
         List<int> due = [.. tellAt.Where(t => now.Reaches(t.Value, RepeatAfter)).Select(t => t.Key).Order()];
@@ -35,21 +32,21 @@ internal sealed class Acknowledgements(int partitions)
         return due;
     }
 
-    /// <summary>Once all have recorded the latest version, which may be now, gives the nodes that could not be reached meanwhile.</summary>
+    /// <summary>Calls back with the unreachable nodes once all partitions have recorded the latest version, possibly immediately.</summary>
     public void WhenAll(Action<ImmutableArray<string>> answer)
     {
         if (tellAt.Count == 0) answer([]);
         else waiting.Add(new Waiting(version, [.. tellAt.Keys], answer));
     }
 
-    /// <summary>A partition has recorded that version.</summary>
-    /// <param name="unreached">Nodes that did not confirm in time what they were told for it.</param>
+    /// <summary>Records a partition's acknowledgement of a version.</summary>
+    /// <param name="unreached">Nodes that did not confirm the resulting orders in time.</param>
     public void Note(int partition, long recorded, IReadOnlyList<string> unreached)
     {
         if (recorded >= version) tellAt.Remove(partition);
         var over = waiting.Where(w => w.Note(partition, recorded, unreached)).ToList();
         waiting.RemoveAll(over.Contains);
-        // Last: an answer may lead to the next change.
+        // Run the callbacks last, because one may start the next change.
         foreach (var one in over) one.Answer();
     }
 
@@ -59,7 +56,7 @@ internal sealed class Acknowledgements(int partitions)
 
         public void Answer() => answer([.. all]);
 
-        /// <summary>True: that was the last.</summary>
+        /// <summary>Returns true if this was the last missing acknowledgement.</summary>
         public bool Note(int partition, long recorded, IReadOnlyList<string> unreached)
         {
             if (recorded < version || !missing.Remove(partition)) return false;

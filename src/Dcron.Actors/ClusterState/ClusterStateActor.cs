@@ -6,11 +6,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>
-/// Keeps what holds for the whole cluster beside the jobs, as calendars and pauses; a child of the scheduler, behind a supervisor that
-/// starts it again when its journal fails. Its writes are fenced by the term, as those of a partition are.
-/// </summary>
-/// <param name="what">Its id in the journal, and its name in the log.</param>
+/// <summary>Base class for actors that persist cluster-wide state other than jobs, such as calendars and pauses. Each is a child of the scheduler, with a supervisor that restarts it if its journal fails. Its writes are fenced by the term, like a partition's.</summary>
+/// <param name="what">The persistence id, which is also used in log messages.</param>
 /// <param name="factsFrom">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before <see cref="Enter"/>.</param>
 internal abstract class ClusterStateActor(string what, long term, TimeProvider clock, IActorRef? factsFrom = null) : UntypedPersistentActor
 {
@@ -27,13 +24,13 @@ internal abstract class ClusterStateActor(string what, long term, TimeProvider c
 
     protected SchedulerFacts Facts => facts ?? throw new InvalidOperationException($"The actor of {what} has not subscribed to the scheduler's facts.");
 
-    /// <summary>Its journal has been read, and no keeper of an earlier term can write any more.</summary>
+    /// <summary>Called after recovery, once the actors of earlier terms are fenced off from the journal.</summary>
     protected abstract void Enter();
 
-    /// <summary>Takes an entry of the journal or a snapshot. False: it is none of this keeper's.</summary>
+    /// <summary>Applies a journal entry or snapshot. Returns false for an unknown type.</summary>
     protected abstract bool Recover(object entry);
 
-    /// <summary>False: it takes no such message.</summary>
+    /// <summary>Returns false if the message is not handled.</summary>
     protected abstract bool Take(object message);
 
     protected override void PostStop()
@@ -71,13 +68,13 @@ internal abstract class ClusterStateActor(string what, long term, TimeProvider c
         else factsFrom.Tell(new SubscribeToFacts());
     }
 
-    /// <summary>Everything it holds, as one entry.</summary>
+    /// <summary>Saves the entire state as a snapshot.</summary>
     protected void SaveState(object state) => SaveSnapshot(new ClusterStateSnapshot(term, state));
 
     private InvalidOperationException IsOver(long present) =>
         new($"Cluster state ({what}) belongs to term {present}; this scheduler's term {term} has ended.");
 
-    // One snapshot is all there is to keep: it holds everything, and is small.
+    // Only the latest snapshot is kept: it is small and holds the entire state.
     protected sealed override void OnCommand(object message)
     {
         switch (message)

@@ -8,7 +8,7 @@ namespace Dcron.Actors.ClusterState;
 /// <summary>Feature to scheduler: send <see cref="SchedulerFacts"/> now, and after each change.</summary>
 internal sealed record SubscribeToFacts;
 
-/// <summary>What changes during a term.</summary>
-/// <param name="Members">The membership table. Null: the cluster keeps none.</param>
+/// <summary>The scheduler state that can change during a term.</summary>
+/// <param name="Members">The membership table, or null if the cluster has none.</param>
 /// <param name="InitialPause">The pause that a store rollback asks for, until every partition has recorded it.</param>
 internal sealed record SchedulerFacts(MemberList? Members, ExecutorRegistry Executors, SetPause? InitialPause) : IDeadLetterSuppression;

@@ -8,7 +8,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>The node's side of the exchange with the scheduler: when to report, and what. Free of clocks and I/O, and not thread-safe.</summary>
+/// <summary>The node's side of the crontab exchange with the scheduler: decides when and what to report. It uses no clock or I/O, and is not thread-safe.</summary>
 /// <param name="firstNumber">Higher than any report of an earlier planner in this process.</param>
 internal sealed class CrontabSync(string host, long firstNumber)
 {
@@ -27,12 +27,12 @@ internal sealed class CrontabSync(string host, long firstNumber)
     /// <summary>The scheduler has everything in the outbox up to this entry.</summary>
     public long RecordedThrough { get; private set; }
 
-    /// <summary>The scheduler has told this node its pauses and duplicates.</summary>
+    /// <summary>Whether this node has received its pauses and duplicates from the scheduler.</summary>
     public bool HasSynced { get; private set; }
 
     public ImmutableArray<string> Problems { get; private set; } = [];
 
-    /// <summary>Since when reports have not been recorded; null: the last one was.</summary>
+    /// <summary>The time since which no report has been recorded, or null if the last one was.</summary>
     public DateTimeOffset? FailingSince { get; private set; }
 
     public void NoteNews(bool ofLines = false) => (hasNews, mustDeclare) = (true, mustDeclare || ofLines);
@@ -48,7 +48,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
         var declaration = declares
             ? new CrontabDeclaration(host, planner.Declare(Oldest(head.Results, planner))) { Inactive = planner.Inactive }
             : null;
-        // Both together might not fit a message.
+        // The declaration and the results together might not fit in a message.
         if (declares && head.Bytes > MessageSize.BatchBytes) head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
         (session, inFlight, sentAt, wait) = (current, new Flight(++number, head.Through, declares), now, RepeatAfter);
         (hasNews, mustDeclare) = (!head.IsAll, false);
@@ -63,7 +63,7 @@ internal sealed class CrontabSync(string host, long firstNumber)
         };
     }
 
-    /// <summary>Sees each message before the planner's round. False: the planner is to ignore it.</summary>
+    /// <summary>Inspects each message before the planner's round. Returns false if the planner must ignore it.</summary>
     public bool Take(object message)
     {
         if (message is CrontabOrders orders) return Accept(orders);

@@ -5,10 +5,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>
-/// Results that the scheduler has not recorded yet, in numbered files. What cannot be written stays in memory. Beyond the bound, the oldest
-/// output is dropped, and then the oldest results. Not thread-safe.
-/// </summary>
+/// <summary>Results that the scheduler has not recorded yet, in numbered files. Entries that cannot be written stay in memory. Over the size limit, the oldest output is dropped first, then the oldest results. Not thread-safe.</summary>
 internal sealed class LocalOutbox
 {
     public const long DefaultBound = 256L * 1024 * 1024;
@@ -119,5 +116,5 @@ internal sealed class LocalOutbox
 
 /// <summary>The oldest results that fit one report.</summary>
 /// <param name="Through">The number of their last entry.</param>
-/// <param name="IsAll">The outbox has no others.</param>
+/// <param name="IsAll">Whether the outbox has no further entries.</param>
 internal sealed record OutboxHead(LocalResults Results, long Through, int Bytes, bool IsAll);

@@ -13,10 +13,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>
-/// Plans a node's plain crontab lines with a partition of its own, so they follow the same rules as all jobs. It arms nothing ahead, because
-/// there is no failover to bridge. Free of clocks and I/O, and not thread-safe.
-/// </summary>
+/// <summary>Plans a node's per-node crontab lines with its own partition, so they follow the same rules as all jobs. It arms nothing ahead, because there is no failover to bridge. It uses no clock or I/O, and is not thread-safe.</summary>
 internal sealed class LocalPlanner
 {
     private const string NodeWasDown = "its node was not running";
@@ -26,7 +23,7 @@ internal sealed class LocalPlanner
     private readonly string boot;
     private readonly string savedBoot;
 
-    // The scheduler's orders say nothing of these, so their inherited pauses stay.
+    // Lines that the scheduler does not know yet. Its orders must not clear their inherited pauses.
     private readonly HashSet<JobId> undeclared = [];
     private ImmutableArray<DeclaredLine> onceLines;
 
@@ -35,13 +32,13 @@ internal sealed class LocalPlanner
     private bool hasLines;
     private bool isStopping;
 
-    /// <param name="saved">Null: all lines begin now.</param>
+    /// <param name="saved">The saved state, or null to start all lines from now.</param>
     public LocalPlanner(DcronSettings settings, LocalState? saved, string boot, DateTimeOffset clock, ILoggingAdapter log)
     {
         var own = settings with
         {
             ArmAhead = TimeSpan.Zero,
-            // The executor always comes. An @reboot line waits for it, however slow the boot is, and even if the clock is first set meanwhile.
+            // The local executor always starts eventually. An @reboot line waits for it, even if the boot is slow or the clock is set meanwhile.
             NoNodeGrace = TimeSpan.FromDays(100 * 365),
             DoubtGrace = TimeSpan.Zero,
             Limits = SlotLimits.None,
@@ -56,7 +53,7 @@ internal sealed class LocalPlanner
         if (savedBoot == LocalState.Outdated) inDoubt = [.. saved!.Jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Select(one => one.Id)];
     }
 
-    /// <summary>The time of the last round. It stands still while the clock is behind it.</summary>
+    /// <summary>The time of the last round. It never moves backwards with the clock, except on a clock reset.</summary>
     public DateTimeOffset Now { get; private set; }
 
     public bool IsClockSetBack { get; private set; }
@@ -85,7 +82,7 @@ internal sealed class LocalPlanner
     public IEnumerable<string> Faults =>
         partition.Quarantine.Jobs.Select(id => $"The job {id} cannot be planned because of an internal error. See the node's log");
 
-    /// <param name="reportedSince">No result that is still to be reported is older.</param>
+    /// <param name="reportedSince">The time of the oldest unreported result.</param>
     public ImmutableArray<DeclaredLine> Declare(DateTimeOffset reportedSince)
     {
         undeclared.Clear();
@@ -98,7 +95,7 @@ internal sealed class LocalPlanner
     }
 
     /// <summary>Call it about once a second. The first call must have the lines, which may have changed while the node was down.</summary>
-    /// <param name="messages">Scans, the scheduler's orders, and what the local executor's link tells a partition.</param>
+    /// <param name="messages">Scans, the scheduler's orders, and the local executor link's messages to the partition.</param>
     public LocalRound Decide(IReadOnlyList<object> messages, DateTimeOffset clock)
     {
         var (jump, duplicates, once, isFirst) = (clock - Now, Duplicates, onceLines, !hasLines);
@@ -128,7 +125,7 @@ internal sealed class LocalPlanner
         return new LocalRound(round, TakeResults(round), hasChanged);
     }
 
-    // To this partition they are ordinary jobs. Only the scheduler must not plan them.
+    // The local partition treats these lines as ordinary jobs. The flag only stops the scheduler from planning them.
     private static JobDefinition AsLocal(JobDefinition job, bool isLocal) => job with { Crontab = job.Crontab! with { IsLocal = isLocal } };
 
     private static void CatchUp(Decision decision, TimeSpan jump)
@@ -162,7 +159,7 @@ internal sealed class LocalPlanner
         foreach (var id in scan.RebootLines) round.RunAtStart(id);
     }
 
-    /// <summary>The pauses of the lines that have just become other jobs, by their new names.</summary>
+    /// <summary>Returns the pauses of renamed lines, keyed by their new job names.</summary>
     private Dictionary<JobId, Pause> InheritedPauses(List<JobDefinition> lines, ImmutableArray<InactiveLine> inactive)
     {
         var before = partition.Jobs.All.Where(job => !job.Deleted).Select(job => new DeclaredLine(job.Definition, Now, job.Pause))
@@ -186,13 +183,13 @@ internal sealed class LocalPlanner
         foreach (var job in partition.Jobs.All.Where(job => (job.Pause is not null && !undeclared.Contains(job.Name)) || pauses.ContainsKey(job.Name)).ToList())
             round.Apply(job.Name, decision => LocalJobs.Follow(decision, pauses.GetValueOrDefault(job.Name)));
         onceLines = [.. onceLines.Select(line => undeclared.Contains(line.Job.Name) ? line : line with { Pause = pauses.GetValueOrDefault(line.Job.Name) })];
-        // The scheduler repeats them, so they can wait for the executor.
+        // The scheduler resends these orders, so they can wait until the executor is ready.
         foreach (var wanted in orders.Executions.Where(wanted => wanted.KillReason is not null || partition.Nodes.Eligible.Count > 0))
             round.Apply(wanted.Id.Job, decision => LocalJobs.Follow(decision, wanted));
         if (!orders.IsProvisional) Duplicates = orders.Duplicates;
     }
 
-    // An earlier process that the executor does not answer for ran before a reboot. Nobody knows what it started, whatever the clock says now.
+    // An earlier process that is not among the executor's predecessors ran before a reboot. What it started is unknown, regardless of the clock.
     private void Take(PartitionRound round, NodeReady ready)
     {
         foreach (var id in inDoubt.Except(ready.Entries.Select(entry => entry.Id)))
@@ -227,11 +224,11 @@ internal sealed class LocalPlanner
         return new LocalResults([.. runs], skips.ToImmutable(), []);
     }
 
-    // The mirror recognizes a repeated end by its time, so no two ends of a job may share one.
+    // The mirror detects duplicate results by timestamp, so each result of a job needs a distinct one.
     private DateTimeOffset Stamp(JobEvent.ExecutionEnded end) =>
         lastEnds[end.Job] = Instants.Later(end.At, lastEnds.GetValueOrDefault(end.Job).AddMilliseconds(1));
 }
 
-/// <param name="Round">To be concluded when the results and the state are on disk. That sends its orders.</param>
+/// <param name="Round">Conclude it once the results and the state are on disk, which sends its orders.</param>
 /// <param name="HasChanged">The state must be saved.</param>
 internal sealed record LocalRound(PartitionRound Round, LocalResults Results, bool HasChanged);

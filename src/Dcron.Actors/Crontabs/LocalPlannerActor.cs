@@ -13,13 +13,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>
-/// Runs the <see cref="LocalPlanner"/> in the node's local actor system, where it is the local executor's scheduler, history and lease. It works
-/// in rounds, and nothing starts or is acknowledged before its round is on disk. After a failure it starts again from the saved state.
-/// </summary>
+/// <summary>Runs the <see cref="LocalPlanner"/> in the node's local actor system, where it acts as the local executor's scheduler, history and lease source. Nothing starts or is acknowledged before its round is on disk. After a failure, it restarts from the saved state.</summary>
 internal sealed class LocalPlannerActor : UntypedActor
 {
-    /// <summary>How long a node without saved state waits to hear of pauses and duplicates. What is due meanwhile starts late.</summary>
+    /// <summary>How long a node without saved state waits for its pauses and duplicates. Lines that are due meanwhile start late.</summary>
     private static readonly TimeSpan FirstSyncWithin = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -55,7 +52,7 @@ internal sealed class LocalPlannerActor : UntypedActor
     protected override void PostRestart(Exception reason)
     {
         crontabs.Problem = "The planner of this node's crontabs has failed. See the node's log";
-        // Its @reboot lines may have run.
+        // Omit the @reboot lines, which may have run already.
         if ((scan = crontabs.Scan) is not null) inbox.Add(scan with { RebootLines = [] });
         timer.At(clock.Now().AddSeconds(1));
     }
@@ -145,6 +142,6 @@ internal sealed class LocalPlannerActor : UntypedActor
             yield return $"No result of a plain line has been recorded since {Instants.Text(since)}. Check the scheduler and its store";
     }
 
-    /// <param name="Session">Null: no report is due.</param>
+    /// <param name="Session">Null if no report is due.</param>
     private sealed record Saved(LocalRound Round, IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> Records, SchedulerSession? Session, Committed Disk);
 }

@@ -36,13 +36,13 @@ internal sealed class LocalStore : IDisposable
         var file = fallback.Latest(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedFile;
         if (File.Exists(file) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause)
             warn($"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
-        // The copy is gone, as in a new container. On a read-only disk, the last process could not even rename the file.
+        // The fallback copy is gone, as in a new container. On a read-only disk, the last process could not even rename the outdated file.
         if (state is not null && (file == OutdatedFile || (file == StateFile && !ownership.CanWrite))) state = state with { Boot = LocalState.Outdated };
     }
 
     public string StateFile { get; }
 
-    /// <summary>Null: there is none, or it was unreadable.</summary>
+    /// <summary>Null if there is no saved state or it was unreadable.</summary>
     public LocalState? State
     {
         get { lock (gate) return state; }
@@ -53,7 +53,7 @@ internal sealed class LocalStore : IDisposable
     /// <exception cref="IOException">Another process of this node is running.</exception>
     public static FileStream Own(string folder) => FallbackFolder.TakeLock(Path.Combine(folder, "lock"));
 
-    /// <summary>Runs a file operation. Returns why it failed; null: it succeeded.</summary>
+    /// <summary>Runs a file operation. Returns the error message, or null on success.</summary>
     public static string? Try(Action operation)
     {
         try
@@ -68,7 +68,7 @@ internal sealed class LocalStore : IDisposable
     }
 
     /// <summary>Results are written first: after a crash they may then be reported twice, but never lost.</summary>
-    /// <param name="next">Null: unchanged.</param>
+    /// <param name="next">The new state, or null if it is unchanged.</param>
     public Committed Commit(LocalState? next, IEnumerable<LocalResults> results, long recordedThrough, bool readsHead)
     {
         lock (gate)
@@ -109,5 +109,5 @@ internal sealed class LocalStore : IDisposable
     }
 }
 
-/// <param name="Problem">Why the state is not on disk; null: it is.</param>
+/// <param name="Problem">Why the state could not be saved, or null on success.</param>
 internal sealed record Committed(OutboxHead? Head, string? Problem);

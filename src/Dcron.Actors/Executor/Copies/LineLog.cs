@@ -8,20 +8,17 @@ namespace Dcron.Actors.Executor.Copies;
 /// <summary>Logs the start, the output and the end of each run of <c>dcrond --crontab</c>, where the log is the main interface. Thread-safe.</summary>
 internal sealed partial class LineLog(ILogger log)
 {
-    // Docker splits longer lines, and with them the JSON.
+    // Docker splits longer lines, which would break the JSON.
     private const int MaxRecordChars = 4000, BytesPerRead = 64 * 1024;
 
     private static readonly TimeSpan ReadEvery = TimeSpan.FromMilliseconds(100);
 
-    // A log that nobody reads must not hold back the result.
+    // A blocked log pipe must not delay the result.
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<AttemptId, Source> running = [];
 
-    /// <returns>
-    /// Takes the result, and completes when it is logged. Null: the run is not followed. At the level <c>warning</c>, the output of a failure
-    /// is then copied at its end, like that of any job.
-    /// </returns>
+    /// <returns>A callback that logs the result, or null if the run is not logged live. At log level <c>warning</c>, a failure's output is then copied when it ends, as for any job.</returns>
     public Func<RunEnd, Task>? Begin(Run run)
     {
         if (run.Cron?.Logged is not var (file, line) || !log.IsEnabled(LogLevel.Information)) return null;
@@ -36,7 +33,7 @@ internal sealed partial class LineLog(ILogger log)
         };
     }
 
-    /// <summary>A container runtime may kill the process long before its drain ends.</summary>
+    /// <summary>Logs the running jobs when shutdown begins, because a container runtime may kill the process long before the drain ends.</summary>
     public void ReportStop()
     {
         foreach (var source in running.Values)
@@ -69,7 +66,7 @@ internal sealed partial class LineLog(ILogger log)
         Ended(log, level, source.Job, $"{end.Outcome}", end.Reason.Length > 0 ? StoredReason.Display(end.Reason) : $"exit code {end.ExitCode}");
     }
 
-    /// <returns>The start of a line that has not ended yet.</returns>
+    /// <returns>The trailing incomplete line.</returns>
     private string WriteLines(Source source, string text)
     {
         var rest = text.AsSpan();

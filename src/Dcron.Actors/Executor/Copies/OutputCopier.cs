@@ -7,17 +7,14 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Executor.Copies;
 
-/// <summary>
-/// Completes the copies of an ended attempt's output, and makes those that were not streamed while it ran. If a copy fails, the output stays
-/// in the history with the reason, whatever the job says.
-/// </summary>
+/// <summary>Finishes the streamed copies of an ended attempt's output and makes the remaining ones. If a copy fails, the history keeps the output and the reason, regardless of the job's settings.</summary>
 internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, SystemLog systemLog)
 {
-    /// <summary>Until its output has been carried away an attempt counts as running.</summary>
+    /// <summary>The attempt counts as running until its output has been copied.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>The same end, with the output that the history is to keep. Never throws.</summary>
-    /// <param name="hurry">The node stops and cannot wait for copies any longer.</param>
+    /// <summary>Returns the result with the output that the history should keep. Never throws.</summary>
+    /// <param name="hurry">Cancelled when the node is shutting down and cannot wait for copies.</param>
     public async ValueTask<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken hurry)
     {
         if (ended.Attempt.CopyOutput.IsEmpty) return ended;
@@ -34,10 +31,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         return ended with { Output = ForHistory(ended.Output, results) };
     }
 
-    /// <summary>
-    /// The output that the history is to keep of a command whose copies an earlier process of the node has made. The shim knows how its files
-    /// ended. Any other copy is not repeated, and its failure is only in that process's log.
-    /// </summary>
+    /// <summary>Returns the output for the history if an earlier process of this node made the copies. The shim reports the results of file copies. Other copies are not repeated, and their failures appear only in that process's log.</summary>
     public static OutputBuffer AfterEarlierCopy(ArmedAttempt attempt, OutputBuffer output, IReadOnlyList<OutputFileResult>? streamed) =>
         ForHistory(output, [.. attempt.CopyOutput.Select(copy => copy.To == OutputPlace.File ? Streamed(copy, streamed ?? []) : Delivered(copy))]);
 
@@ -51,7 +45,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         return note;
     }
 
-    // Never written again: what a dead shim has left is more than the history has.
+    // A streamed file is never rewritten, because even a crashed shim's partial file has more output than the history.
     private static CopyResult Streamed(OutputCopy copy, IReadOnlyList<OutputFileResult> streamed) =>
         streamed.FirstOrDefault(file => file.Folder == copy.Folder) is { } written
             ? new(copy, written.FullPath, written.Failure)
@@ -85,7 +79,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                 return Delivered(copy);
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
-                // The policy is checked once more: the attempt may have been refused for this very folder.
+                // Check the policy again, because the attempt may have been refused for this directory.
                 var file = await BlockingCalls.RunAsync(job, clock, () => OutputFile.Of(ended.Attempt, copy, allow), cancel);
                 return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);
             case OutputPlace.Syslog:
@@ -113,7 +107,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         _ => copy.To.ToString(),
     };
 
-    /// <param name="Place">For people: where the output is now.</param>
-    /// <param name="Failure">Null: it has arrived.</param>
+    /// <param name="Place">The output's location, for display.</param>
+    /// <param name="Failure">Null if the copy succeeded.</param>
     private readonly record struct CopyResult(OutputCopy Copy, string Place, string? Failure);
 }
