@@ -144,10 +144,13 @@ public sealed partial class DcronClient : IDcronClient
         var waits = view.Open.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
         var queue = waits ? (await ShowQueueAsync(MaxQueued, cancel)).Waiting : [];
         var notNow = Why.NotNow(view, candidates, id => queue.FirstOrDefault(q => q.Execution == id)?.Position, now, await FindLostParentsAsync(view.Definition, cancel));
+        var shown = entries;
+        if (question.At is { } at) shown = Why.Nearest(entries, at);
+        else if (entries.Length > Why.Latest && question.From is null) shown = entries[^Why.Latest..];
         return new WhyAnswer(view, view.Next.IsEmpty ? null : view.Next[0], notNow, entries)
         {
             At = question.At,
-            Entries = question.At is { } at ? Why.Nearest(entries, at) : entries.Length > Why.Latest && question.From is null ? entries[^Why.Latest..] : entries,
+            Entries = shown,
             NothingDue = question.At is { } asked ? Why.NothingDue(view, entries, asked) : [],
         };
     }

@@ -37,8 +37,13 @@ internal sealed class CrontabSync(string host, long firstNumber)
 
     public void NoteNews(bool ofLines = false) => (hasNews, mustDeclare) = (true, mustDeclare || ofLines);
 
-    public bool IsDue(SchedulerSession? current, DateTimeOffset now) =>
-        current is not null && (!ReferenceEquals(current, session) || now.Reaches(sentAt + (hasNews || inFlight is not null ? wait : Heartbeat), Heartbeat));
+    public bool IsDue(SchedulerSession? current, DateTimeOffset now)
+    {
+        if (current is null) return false;
+        if (!ReferenceEquals(current, session)) return true;
+        var delay = hasNews || inFlight is not null ? wait : Heartbeat;
+        return now.Reaches(sentAt + delay, Heartbeat);
+    }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
     /// <param name="isSaved">The planner's state is on disk.</param>
