@@ -17,7 +17,7 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners;
 
-/// <summary>All runners of a node; picks one by the kind of the work, if the node allows that, and gives it its secrets.</summary>
+/// <summary>A node's runners. It checks the node's policy, resolves secrets and dispatches each attempt by its work kind.</summary>
 public sealed class RunnerSet
 {
     private readonly FrozenDictionary<string, IWorkRunner> byKind;
@@ -25,7 +25,7 @@ public sealed class RunnerSet
     /// <exception cref="ArgumentException">Two runners claim one kind.</exception>
     public RunnerSet(params IReadOnlyCollection<IWorkRunner> runners) => byKind = runners.ToFrozenDictionary(r => r.Kind);
 
-    /// <summary>Every kind that needs no connector.</summary>
+    /// <summary>Creates the runners for all work kinds that need no connector.</summary>
     public static RunnerSet All() => All(NodeRules.Default);
 
     public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) => All(rules, connectors, shims: null);
@@ -38,21 +38,21 @@ public sealed class RunnerSet
             MeasureOpenFiles = needed => FileDescriptors.MeasureWith(shims?.OwnPid, needed),
         };
 
-    /// <summary>A reload replaces them. An attempt keeps those of its start.</summary>
+    /// <summary>A reload replaces the rules. A running attempt keeps those from its start.</summary>
     public NodeRules Rules { get; set; } = NodeRules.Default;
 
-    /// <summary>Null: commands are children of this process.</summary>
+    /// <summary>Null if commands run as direct children of this process.</summary>
     public Shims? Shims { get; private init; }
 
     /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
     internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = SetUpStep.RunAsync;
 
-    /// <summary>Takes the descriptors that a full executor needs; gives null if the open file limit need not be watched.</summary>
+    /// <summary>Given the descriptors that a fully loaded executor needs, returns the open file usage, or null if the limit is not at risk.</summary>
     public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
 
     public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
 
-    /// <summary>Never throws: a kind without a runner, and a fault in a runner, are failures of the attempt.</summary>
+    /// <summary>Never throws. An unknown work kind or a runner's exception fails the attempt.</summary>
     public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var kind = run.Attempt.Work.Kind;
@@ -62,7 +62,7 @@ public sealed class RunnerSet
         {
             var rules = Rules;
             rules.Allow.CheckJob(run.Attempt);
-            // A no-op runs on the actor's thread, and touches nothing.
+            // A no-op runs on the actor's thread and needs no further checks.
             if (run.Attempt.Work is NoopWork) return Guard(runner.RunAsync(run, stop), run);
 
             var ruled = run with { Rules = rules };
@@ -74,12 +74,12 @@ public sealed class RunnerSet
         }
     }
 
-    // As a refusal, so that a retry goes to another node.
+    // Missing connectors are reported as a policy refusal, so that a retry goes to another node.
     private string WhyNoRunner(Run run, string kind) => run.Attempt.Work is ConnectorWork
         ? NotAllowed.Reason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
         : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
 
-    // The set-up takes another thread, because reading files may block. Most requests name none.
+    // Set-up runs on another thread because reading files may block. Most HTTP requests reference no files and skip it.
     private static bool NeedsSetUp(ArmedAttempt attempt) =>
         attempt is not { CopyOutput.IsEmpty: true, Request: null, Work: HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } http }
         || SecretReferences.MayBeIn(http);
@@ -90,7 +90,7 @@ public sealed class RunnerSet
         return runner.RunAsync(run, stop);
     }
 
-    // Only the runner sees the values: ledger, file of starts and reports keep the attempt as it was ordered.
+    // Only the runner sees secret values. The ledger, the starts file and reports keep the unresolved attempt.
     private async ValueTask<RunEnd> SetUpAndRunAsync(IWorkRunner runner, Run run, CancellationToken stop)
     {
         var secrets = new Dictionary<string, string>();
@@ -113,14 +113,14 @@ public sealed class RunnerSet
         }
     }
 
-    // The request has their names, and the work their values. The prefix keeps them apart from the node's secrets.
+    // The request has the input names and the work has their values. The prefix separates them from the node's secrets.
     private static IEnumerable<(string Name, string Value)> SecretInputs(ArmedAttempt attempt) =>
         from variable in attempt.Request?.Overrides.SecretInputs ?? []
         let value = (attempt.Work as ShellWork)?.Environment.GetValueOrDefault(variable) ?? ""
         where value.Length > 0
         select ($"input:{JobInput.NameOf(variable)}", value);
 
-    // Passwords that are written in the job or given to the run, including its inputs. Viewers may not read them, and a shell or a server may echo them.
+    // Literal passwords in the job or the run's inputs. Viewers must not see them, but a shell or a server may echo them.
     private static IEnumerable<string> LiteralSecrets(WorkSpec work) => work switch
     {
         ShellWork shell => SecretForms.ValuesIn(shell.Environment),
@@ -133,11 +133,11 @@ public sealed class RunnerSet
         run.Output.BeginMasking(new SecretMask(masking.Forms));
         var end = await GuardAsync(StartAsync(), run);
         run.Output.EndMasking();
-        // The supervisor of a command has added it, since this process need not live to see the end.
+        // For shell work the supervisor appends the notice, because this process may exit before the command does.
         if (runner is not ShellRunner) run.Output.Append(masking.Notice);
         return end with { Reason = SecretMask.Hide(masking.Forms, end.Reason) };
 
-        // So that what a runner throws at once is masked too.
+        // Async, so that a synchronous exception from the runner is masked too.
         async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run with { Masking = masking }, stop);
     }
 

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The calls into the C library that processes need. Numbers here hold on 64-bit Linux and macOS; others are in <see cref="Unix"/>.</summary>
+/// <summary>C library calls for process management. Constants here are valid on 64-bit Linux and macOS. Those that differ are in <see cref="Unix"/>.</summary>
 public static unsafe partial class LibC
 {
     public const int SigKill = 9;
@@ -106,19 +106,19 @@ public static unsafe partial class LibC
 
     private const int LinuxCloseOnExec = 0x80000;
 
-    /// <summary>On Linux. The name of the main thread is that of the process.</summary>
+    /// <summary>Linux only. The main thread's name is also the process name.</summary>
     public static void SetThreadName(string name)
     {
         const int setName = 15; // PR_SET_NAME
         _ = prctl(setName, name, 0, 0, 0);
     }
 
-    /// <summary>On Linux. The runtime opens only files.</summary>
+    /// <summary>Opens a directory, which the runtime cannot do. Linux only.</summary>
     /// <exception cref="IOException"/>
     public static SafeFileHandle OpenFolder(string path) =>
         open(path, LinuxCloseOnExec) is >= 0 and var handle ? new SafeFileHandle(handle, ownsHandle: true) : throw new IOException($"cannot open {path}");
 
-    /// <summary>On Linux.</summary>
+    /// <summary>Linux only.</summary>
     /// <exception cref="CannotStartException"/>
     public static (SafeSocketHandle, SafeFileHandle) SocketPair()
     {
@@ -129,14 +129,14 @@ public static unsafe partial class LibC
         return (new SafeSocketHandle(ends[0], ownsHandle: true), new SafeFileHandle(ends[1], ownsHandle: true));
     }
 
-    /// <summary>Closes what a descriptor refers to, and keeps its number taken.</summary>
+    /// <summary>Redirects a descriptor to /dev/null, which closes its file but keeps its number in use.</summary>
     public static void RedirectToNull(int handle)
     {
         using var nothing = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         _ = dup2((int)nothing.DangerousGetHandle(), handle);
     }
 
-    /// <summary>The beginning of a file of Linux's /proc; empty: it is not there, which is too common for an exception.</summary>
+    /// <summary>Reads the start of a /proc file. Returns an empty span if the file is missing, which is too common for an exception.</summary>
     public static ReadOnlySpan<byte> ReadProc(string path, Span<byte> into)
     {
         var handle = open(path, LinuxCloseOnExec);
@@ -146,7 +146,7 @@ public static unsafe partial class LibC
         return into[..Math.Max(0, count)];
     }
 
-    /// <summary>Whether nobody has this pipe open for writing any more, so that reading it never waits.</summary>
+    /// <summary>Whether all writers have closed the pipe, so that reads never block.</summary>
     public static bool HasNoWriter(int pipe)
     {
         const int hungUp = 0x10 << 16; // POLLHUP in revents
@@ -154,27 +154,27 @@ public static unsafe partial class LibC
         return poll(asked, 1, 0) == 1 && (asked[1] & hungUp) != 0;
     }
 
-    /// <summary>Whether this pipe has data or has ended, so that the next read does not wait.</summary>
+    /// <summary>Whether the pipe has data or is at its end, so that the next read does not block.</summary>
     public static bool IsReadable(int pipe)
     {
         var asked = stackalloc int[] { pipe, 1 }; // POLLIN in events
         return poll(asked, 1, 0) == 1;
     }
 
-    /// <summary>The id of some child that has ended and was not reaped yet; 0: there is none. On macOS it may be one that is suspended.</summary>
+    /// <summary>Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended child.</summary>
     public static int AnyEnded() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
 
-    /// <summary>Whether this child has ended. It stays unreaped, so its id and that of its group still belong to it.</summary>
+    /// <summary>Whether the child has exited. It is not reaped, so its pid and group id cannot be reused.</summary>
     public static bool HasEnded(int pid) => IsEnd(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
 
-    /// <summary>Whether a siginfo_t tells of an end. macOS tells of a child that is only suspended, too, without being asked.</summary>
+    /// <summary>Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not requested.</summary>
     public static bool IsEnd(ReadOnlySpan<byte> info)
     {
         const int codeOffset = 8, exited = 1, killed = 2, dumped = 3; // si_code, CLD_*
         return BitConverter.ToInt32(info[codeOffset..]) is exited or killed or dumped;
     }
 
-    // Zeros where there is nothing to tell.
+    // Returns zeros if no child has changed state.
     private static Span<byte> Peek(int idType, uint id, Span<byte> info)
     {
         const int exited = 4; // WEXITED

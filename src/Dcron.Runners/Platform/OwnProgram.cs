@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The program of this process.</summary>
+/// <summary>The executable of this process.</summary>
 internal static class OwnProgram
 {
-    /// <summary>Starts it again. Under <c>dotnet dcrond.dll</c>, the executable is the runtime.</summary>
+    /// <summary>The command that starts this program again. Under <c>dotnet dcrond.dll</c>, the executable is the runtime.</summary>
     public static ImmutableArray<string> CommandLine => Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
         ? [Environment.ProcessPath!, Path.GetFullPath(Environment.GetCommandLineArgs()[0])]
         : [Environment.ProcessPath!];

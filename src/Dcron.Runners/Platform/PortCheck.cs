@@ -3,12 +3,10 @@ using System.Net.Sockets;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Tries the ports before anything starts: a node that finds out later has joined the cluster already, and has to leave it again.
-/// </summary>
+/// <summary>Checks that the ports can be bound before anything starts. A later failure would force the node to leave a cluster that it has already joined.</summary>
 public static class PortCheck
 {
-    /// <summary>The same sentence for a bind that failed although the check had passed; null: this is another fault.</summary>
+    /// <summary>Explains a bind that failed after the check had passed. Returns null for any other fault.</summary>
     public static StartException? Explain(Exception fault)
     {
         for (var cause = fault; cause is not null; cause = cause is AggregateException { InnerExceptions: [var first, ..] } ? first : cause.InnerException)

@@ -4,14 +4,11 @@ using System.Security.Principal;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// What mode 600 is elsewhere: for this account, SYSTEM and the administrators. Nothing is inherited, since every user may read below Program Files
-/// and ProgramData.
-/// </summary>
+/// <summary>The Windows equivalent of mode 600: access for this account, SYSTEM and the administrators. Inheritance is disabled, because all users can read under Program Files and ProgramData.</summary>
 [SupportedOSPlatform("windows")]
 public static class PrivateAccess
 {
-    /// <summary>One that is there stays as it is.</summary>
+    /// <summary>An existing directory is left unchanged.</summary>
     public static void CreateFolder(string path) =>
         new DirectoryInfo(path).Create(Closed(new DirectorySecurity(), InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit));
 

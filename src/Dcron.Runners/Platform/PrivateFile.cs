@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>Files and folders for the node's account alone. On Windows also for SYSTEM and the administrators.</summary>
+/// <summary>Files and directories that only the node's account can access, plus SYSTEM and the administrators on Windows.</summary>
 public static class PrivateFile
 {
     private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Replaces the file at once: nobody finds half of it, also after a power cut.</summary>
+    /// <summary>Replaces the file atomically and durably, so that it is never partly written, even after a power failure.</summary>
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
 
     /// <inheritdoc cref="Write(string, string)"/>
@@ -27,7 +27,7 @@ public static class PrivateFile
         RandomAccess.FlushToDisk(folder);
     }
 
-    /// <summary>Replaces whatever has this name.</summary>
+    /// <summary>Replaces any existing file.</summary>
     public static FileStream Create(string path)
     {
         File.Delete(path);
@@ -47,7 +47,7 @@ public static class PrivateFile
         }
     }
 
-    /// <summary>One that is there stays as it is.</summary>
+    /// <summary>An existing directory is left unchanged.</summary>
     public static void CreateFolder(string path)
     {
         if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(path);

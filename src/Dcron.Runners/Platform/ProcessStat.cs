@@ -3,19 +3,19 @@ using System.Text;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>A process as Linux tells it in <c>/proc/PID/stat</c>.</summary>
+/// <summary>A process's entry in <c>/proc/PID/stat</c> on Linux.</summary>
 /// <param name="Started">In clock ticks since boot.</param>
-/// <param name="Pages">Of memory that it holds.</param>
+/// <param name="Pages">Resident memory pages.</param>
 public readonly record struct ProcessStat(int Pid, string State, int Group, int Session, long Started, long Pages)
 {
-    // Behind the name, which may hold anything and ends at the last parenthesis.
+    // Indexes count from the end of the process name, which may contain any character and ends at the last parenthesis.
     private const int StateField = 0, GroupField = 2, SessionField = 3, FlagsField = 6, StartField = 19, PagesField = 21;
     private const int ForkedWithoutExec = 0x40;
 
-    /// <summary>False: it has ended, and only its parent has not collected it yet.</summary>
+    /// <summary>False if the process has exited but has not been reaped.</summary>
     public bool Runs => State is not ("Z" or "X");
 
-    /// <summary>Null: there is no such process.</summary>
+    /// <summary>Returns null if the process does not exist.</summary>
     public static ProcessStat? Of(int pid)
     {
         if (!Unix.Current.HasProc) return null;
@@ -26,7 +26,7 @@ public readonly record struct ProcessStat(int Pid, string State, int Group, int 
     {
         var fields = Encoding.ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..]).Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
         if (fields.Length <= PagesField) return null;
-        // posix_spawn returns a moment before the child has memory of its own: until then its pages are the node's.
+        // posix_spawn returns just before the child has its own memory. Until then, the reported pages are the node's.
         var pages = Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExec) != 0 ? 0 : Number(PagesField);
         return new(pid, fields[StateField], (int)Number(GroupField), (int)Number(SessionField), Number(StartField), pages);
 

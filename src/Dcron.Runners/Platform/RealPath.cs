@@ -1,21 +1,21 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>Paths without links and without <c>..</c>: what a rule is to be held against.</summary>
+/// <summary>Resolves symbolic links and <c>..</c>, so that policy rules apply to the real path.</summary>
 internal static class RealPath
 {
     private const int MaxLinks = 40;
 
     public static bool IgnoresCase => !OperatingSystem.IsLinux();
 
-    /// <summary>What does not exist of it stays as it is written: a folder that is yet to be made, the rest of a pattern.</summary>
-    /// <exception cref="IOException">Its links go round in a circle.</exception>
+    /// <summary>Parts that do not exist, such as a future directory or the rest of a pattern, are kept as written.</summary>
+    /// <exception cref="IOException">The symbolic links form a loop.</exception>
     public static string Of(string path)
     {
         var links = 0;
         return Walk("", Path.GetFullPath(path), ref links);
     }
 
-    /// <summary>The real folder, and in it the name as it is written.</summary>
+    /// <summary>Resolves the directory but keeps the file name as written.</summary>
     public static string KeepingName(string path) => Path.Join(Of(Path.GetDirectoryName(path) ?? path), Path.GetFileName(path));
 
     public static bool IsWithin(string real, string folder) =>

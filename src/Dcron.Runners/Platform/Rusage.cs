@@ -2,11 +2,11 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The C library's <c>struct rusage</c>: what a process used, with those that it has waited for.</summary>
-[StructLayout(LayoutKind.Explicit, Size = 272)] // that of musl, which is the largest
+/// <summary>The C library's <c>struct rusage</c>: the resource usage of a process and the children that it has waited for.</summary>
+[StructLayout(LayoutKind.Explicit, Size = 272)] // musl's size, which is the largest
 public readonly struct Rusage
 {
-    // Linux counts pages on each processor and adds them up lazily, so two readings of one peak differ.
+    // Linux counts pages per CPU and sums them lazily, so two readings of the same peak can differ.
     private const long Inexact = 16 << 20;
 
     private static long nodesPeak;
@@ -20,10 +20,7 @@ public readonly struct Rusage
     /// <summary>In whole milliseconds.</summary>
     public TimeSpan Cpu => TimeSpan.FromSeconds(userSeconds + systemSeconds, (userMicroseconds + systemMicroseconds + 500) / 1000);
 
-    /// <summary>
-    /// Bytes that the largest of a child's processes held at most; 0: not known. On Linux a child begins in the memory of its parent and
-    /// inherits that peak, so that <c>true</c> would seem as large as the node: only what is larger is the child's own.
-    /// </summary>
+    /// <summary>Peak memory in bytes of the child's largest process, or 0 if unknown. On Linux a child inherits its parent's peak, so even <c>true</c> would seem as large as the node. Only a higher value is the child's own.</summary>
     public long PeakOfChild(Unix unix)
     {
         if (unix.PeakIsOwnBytes) return maxResident;

@@ -32,7 +32,7 @@ public static partial class SmallFile
         return bytes[..stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)];
     }
 
-    /// <summary>The real path of an open file; null where the system does not tell.</summary>
+    /// <summary>The real path of an open file, or null if the system does not provide it.</summary>
     public static string? PathOf(SafeFileHandle handle) =>
         OperatingSystem.IsLinux() ? new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget : null;
 

@@ -1,15 +1,12 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// All in which macOS differs from Linux where processes are concerned; glibc and musl agree. A value, so that tests on Linux can take the way of macOS.
-/// <c>UnixHeadersSpec</c> holds the numbers against the headers of the C library.
-/// </summary>
-/// <param name="HasProc">Whether /proc tells sessions, memory and the boot. Without it a job is its process group, and memory cannot be limited.</param>
-/// <param name="HasSetpriv">Whether there can be one, to run a job as another user.</param>
-/// <param name="SpawnFlags">A new session. On macOS also: close all other handles, which it cannot make close-on-exec in one step.</param>
+/// <summary>The process-related differences between Linux (glibc or musl) and macOS. It is a value so that tests on Linux can exercise the macOS paths. <c>UnixHeadersSpec</c> checks the constants against the C headers.</summary>
+/// <param name="HasProc">Whether /proc provides sessions, memory use and the boot id. Without it, a job is its process group and memory cannot be limited.</param>
+/// <param name="HasSetpriv">Whether the system supports setpriv, which runs a job as another user.</param>
+/// <param name="SpawnFlags">Flags that start a new session. On macOS they also close all other descriptors, because it cannot set close-on-exec atomically.</param>
 /// <param name="NoWait">WNOWAIT.</param>
-/// <param name="PidOffset">Of si_pid in siginfo_t.</param>
-/// <param name="HomeOffset">Of pw_dir in struct passwd.</param>
+/// <param name="PidOffset">Offset of si_pid in siginfo_t.</param>
+/// <param name="HomeOffset">Offset of pw_dir in struct passwd.</param>
 /// <param name="PeakIsOwnBytes">Whether ru_maxrss is in bytes and of the child alone, rather than in KiB and inherited.</param>
 public sealed record Unix(
     bool HasProc, bool HasSetpriv, string SyslogSocket,
@@ -26,6 +23,6 @@ public sealed record Unix(
         SigBus: 10, SigSys: 12, SigUsr1: 30, SigUsr2: 31, SigStop: 17, SigCont: 19, LastSignal: 31,
         EAgain: 35, SpawnFlags: 0x0400 | 0x4000, NoWait: 0x20, PidOffset: 12, HomeOffset: 48, PeakIsOwnBytes: true);
 
-    /// <summary>On Windows it only says that there is no /proc.</summary>
+    /// <summary>On Windows, only <see cref="HasProc"/> (false) is meaningful.</summary>
     public static readonly Unix Current = OperatingSystem.IsMacOS() ? MacOS : Linux with { HasProc = OperatingSystem.IsLinux() };
 }

@@ -14,7 +14,7 @@ internal sealed class AllowLists
     private readonly AllowRule kinds, labels, users, programs, commands, variables, folders, urls;
     private readonly ImmutableArray<string> own;
 
-    /// <param name="own">Files and folders of the node that no job may name.</param>
+    /// <param name="own">The node's files and directories that no job may reference.</param>
     public AllowLists(string section, IReadOnlyDictionary<string, string[]> lists, ImmutableArray<string> own)
     {
         (kinds, labels, users, programs) = (Rule("kinds"), Rule("labels"), Rule("users"), Rule("programs"));
@@ -24,17 +24,17 @@ internal sealed class AllowLists
         AllowRule Rule(string name) => new($"{section}.{name}", [.. lists.GetValueOrDefault(name) ?? [AllowRule.Any]]);
     }
 
-    // Any command can start any program, and the other way round: to list one kind and leave the other open would forbid nothing.
+    // A command can start any program and vice versa, so restricting only one of the two would prevent nothing.
     private bool ListsCode => !programs.IsOpen || !commands.IsOpen;
 
-    /// <summary>What can be said without a look at the machine.</summary>
+    /// <summary>Checks the work kind and labels, which needs no I/O.</summary>
     public void CheckJob(ArmedAttempt attempt)
     {
         if (!kinds.IsOpen) CheckKind(attempt.Work.Kind);
         if (!labels.IsOpen) labels.CheckLabels(attempt.Labels);
     }
 
-    /// <summary>All that the work itself says. Its program and its working directory have to be found first.</summary>
+    /// <summary>Checks the work's definition. The program and working directory are checked later, once they are resolved.</summary>
     public void CheckWork(ArmedAttempt attempt)
     {
         foreach (var copy in attempt.CopyOutput)
@@ -53,7 +53,7 @@ internal sealed class AllowLists
         if (programs.IsOpen) throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
         if (!Path.IsPathFullyQualified(program)) throw programs.Refusal($"the program '{program}' without its whole path");
 
-        // The name counts as well as the file: BusyBox is a shell under one name and echo under another.
+        // Check both the name and the link target, because BusyBox is a shell under one name and echo under another.
         var (named, real) = (RealPath.KeepingName(program), RealPath.Of(program));
         programs.Check($"the program '{named}'", entry => IsProgram(entry, named));
         programs.Check($"the program '{real}', to which '{named}' leads", entry => IsProgram(entry, real) || RealPath.Of(entry) == real);
@@ -80,7 +80,7 @@ internal sealed class AllowLists
     public void CheckOutputFolder(string folder)
     {
         CheckPath("output files in", folder);
-        // The node writes them, and a file of root's with text of one's choice is as good as a job of root's.
+        // The node writes these files, and writing arbitrary content as root is equivalent to running a job as root.
         if (folders.IsOpen && !AllowsUser(null))
             throw users.Refusal($"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.Key}");
     }
@@ -123,7 +123,7 @@ internal sealed class AllowLists
         foreach (var server in work.Servers()) CheckUrl(server);
     }
 
-    // By number, since an account may have several names.
+    // Also compare by UID, because an account may have several names.
     private bool AllowsUser(string? user)
     {
         if (users.IsOpen) return true;

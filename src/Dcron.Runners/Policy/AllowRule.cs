@@ -4,8 +4,8 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Runners.Policy;
 
-/// <summary>One list of the settings. It allows what fits one of its entries and none of those that begin with <c>!</c>.</summary>
-/// <param name="Key">The setting, for whoever is refused.</param>
+/// <summary>One allow-list. It allows a value that matches an entry and no entry that begins with <c>!</c>.</summary>
+/// <param name="Key">The setting's key, for error messages.</param>
 internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
 {
     public const string Any = "*";
@@ -15,7 +15,7 @@ internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
     public static bool Fits(string pattern, string text, bool ignoreCase = false) =>
         FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\", StringComparison.Ordinal), text, ignoreCase);
 
-    /// <summary>Compares name and value separately: as one text, <c>team=b*</c> would also match a label that is named <c>team=b</c>.</summary>
+    /// <summary>Compares name and value separately. As one string, <c>team=b*</c> would also match a label named <c>team=b</c>.</summary>
     public static bool FitsLabel(string pattern, IReadOnlyDictionary<string, string> labels) =>
         JobLabel.TryParse(pattern, out var wanted) && labels.Any(label => Fits(wanted.Name, label.Key) && FitsValue(wanted.Value, label.Value));
 
@@ -35,6 +35,6 @@ internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
 
     public NotAllowedException Refusal(string what) => new($"{Key} does not allow {what}");
 
-    // Fits matches no empty text, not even with *.
+    // The prefix is needed because wildcard matching rejects an empty string, even for *.
     private static bool FitsValue(string pattern, string value) => Fits("=" + pattern, "=" + value);
 }

@@ -1,6 +1,6 @@
 namespace Dcron.Runners.Policy;
 
-/// <summary>Variables of the environment by which a program loads or runs code that is not its own.</summary>
+/// <summary>Environment variables that can make a program load or run other code.</summary>
 internal static class CodeVariables
 {
     private static readonly string[] OfTheCLibrary =
@@ -15,7 +15,7 @@ internal static class CodeVariables
         "CLASSPATH", "*JAVA*_OPTIONS", "DOTNET_*", "CORECLR_*", "OPENSSL_*",
     ];
 
-    /// <summary>Whether it acts on every program, also on those that only lead to the job's.</summary>
+    /// <summary>Whether the variable affects every program, including the wrappers that launch the job's.</summary>
     public static bool ActsOnAll(string name) => OfTheCLibrary.Any(pattern => AllowRule.Fits(pattern, name));
 
     public static bool Includes(string name) => ActsOnAll(name) || OfInterpreters.Any(pattern => AllowRule.Fits(pattern, name, OperatingSystem.IsWindows()));

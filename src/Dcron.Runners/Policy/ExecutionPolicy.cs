@@ -16,7 +16,7 @@ public sealed class ExecutionPolicy
     private readonly List<AllowLists> onlyOfNode;
     private readonly ImmutableArray<(string Label, AllowLists Lists)> ofLabels;
 
-    /// <param name="own">Files and folders of the node that no job may name.</param>
+    /// <param name="own">The node's files and directories that no job may reference.</param>
     public ExecutionPolicy(RunnerOptions options, ImmutableArray<string> own)
     {
         ofNode = new AllowLists(Section, options.Allow, own);
@@ -25,10 +25,10 @@ public sealed class ExecutionPolicy
         (PrivateOutputFiles, CompleteOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.CompleteOutputFiles, options.OutputFileLimit);
     }
 
-    /// <summary>Only the job's account may read the files that its output is copied to.</summary>
+    /// <summary>Whether only the job's account may read its output files.</summary>
     public bool PrivateOutputFiles { get; }
 
-    /// <summary>A file that output is copied to appears only when its attempt has ended.</summary>
+    /// <summary>Whether an output file appears only after its attempt has ended.</summary>
     public bool CompleteOutputFiles { get; }
 
     /// <inheritdoc cref="RunnerOptions.OutputFileLimit"/>
@@ -37,7 +37,7 @@ public sealed class ExecutionPolicy
     /// <inheritdoc cref="AllowLists.CheckJob"/>
     public void CheckJob(ArmedAttempt attempt)
     {
-        // Not by For, since no-op work passes here and must not allocate.
+        // Iterates directly instead of building a list, because no-op work passes through here and must not allocate.
         ofNode.CheckJob(attempt);
         foreach (var (label, lists) in ofLabels)
             if (AllowRule.FitsLabel(label, attempt.Labels)) lists.CheckJob(attempt);
@@ -70,7 +70,7 @@ public sealed class ExecutionPolicy
         }
     }
 
-    /// <param name="host">The request's Host header; null: that of the URL.</param>
+    /// <param name="host">The request's Host header, or null if it has none.</param>
     public void CheckRequest(ArmedAttempt attempt, Uri url, string? host)
     {
         foreach (var lists in For(attempt))

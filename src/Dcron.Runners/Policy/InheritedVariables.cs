@@ -8,7 +8,7 @@ public sealed class InheritedVariables(RunnerOptions options)
     private readonly AllowRule listed = new(Key, [.. options.InheritEnvironment]);
     private readonly List<string> credentials = [.. options.CredentialVariables];
 
-    /// <summary>The list of a new installation: what programs need to find each other, a locale and a temporary folder.</summary>
+    /// <summary>The default for a new installation: the variables that locate programs, the locale and the temporary directory.</summary>
     public static IReadOnlyList<string> Minimal { get; } = OperatingSystem.IsWindows()
         ?
         [

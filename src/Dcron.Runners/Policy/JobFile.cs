@@ -4,11 +4,11 @@ using Dcron.Core.Work;
 namespace Dcron.Runners.Policy;
 
 /// <summary>A file that a job names and the node reads with its own account, such as a certificate or a key.</summary>
-/// <param name="What">Names the file in messages.</param>
-/// <param name="IsCredential">It authenticates the job, so <c>allow.folders</c> applies. A CA file does not.</param>
+/// <param name="What">The file's description in messages.</param>
+/// <param name="IsCredential">Whether the file authenticates the job, so that <c>allow.folders</c> applies. False for a CA file.</param>
 public sealed record JobFile(string What, string Path, bool IsCredential)
 {
-    /// <summary>Several times the CA bundle of a Linux distribution.</summary>
+    /// <summary>Several times the size of a Linux distribution's CA bundle.</summary>
     public const int MaxBytes = 4 << 20;
 
     public static (JobFile? Ca, JobFile? Certificate, JobFile? Key) Of(HttpTls tls) =>

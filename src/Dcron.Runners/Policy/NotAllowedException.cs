@@ -1,4 +1,4 @@
 namespace Dcron.Runners.Policy;
 
-/// <summary>The node's settings forbid an attempt; the message names the setting and what it does not allow.</summary>
+/// <summary>The node's policy forbids an attempt. The message names the setting and the forbidden action.</summary>
 internal sealed class NotAllowedException(string message) : Exception(message);

@@ -8,17 +8,17 @@ public sealed record RunnerOptions
     /// <summary>The node's allow-lists by name, such as <c>urls</c>. A missing list allows everything.</summary>
     public IReadOnlyDictionary<string, string[]> Allow { get; init; } = new Dictionary<string, string[]>();
 
-    /// <summary>Further allow-lists for the jobs with a label.</summary>
+    /// <summary>Additional allow-lists for jobs with a given label.</summary>
     public IReadOnlyList<(string Label, IReadOnlyDictionary<string, string[]> Lists)> AllowByLabel { get; init; } = [];
 
-    /// <summary>Files and folders of the node that no job may name.</summary>
+    /// <summary>The node's files and directories that no job may reference.</summary>
     public IReadOnlyList<string> ProtectedPaths { get; init; } = [];
 
     public bool PrivateOutputFiles { get; init; }
 
     public bool CompleteOutputFiles { get; init; }
 
-    /// <summary>Bytes of output that a file copy takes; 0: no limit.</summary>
+    /// <summary>Maximum bytes per output file, or 0 for no limit.</summary>
     public long OutputFileLimit { get; init; } = 1L << 30;
 
     public IReadOnlyList<string> InheritEnvironment { get; init; } = [AllowRule.Any];
@@ -28,13 +28,13 @@ public sealed record RunnerOptions
 
     public string SecretsFolder { get; init; } = "secrets";
 
-    /// <summary>For a secret, the labels of the jobs that may use it.</summary>
+    /// <summary>For each secret, the labels of the jobs that may use it.</summary>
     public IReadOnlyList<(string Secret, string[] Labels)> SecretRules { get; init; } = [];
 
     public bool SecretsRequireRule { get; init; }
 
     public AttemptLimits Limits { get; init; } = AttemptLimits.None;
 
-    /// <summary>The parent cgroup of attempts: a folder, <c>auto</c> or <c>off</c>.</summary>
+    /// <summary>The parent cgroup of attempts: a directory, <c>auto</c> or <c>off</c>.</summary>
     public string Cgroup { get; init; } = "auto";
 }

@@ -8,7 +8,7 @@ internal static class UrlPattern
     // A chain of proxies may decode a path more than once.
     private const int MaxDecodings = 4;
 
-    /// <summary>Compares part by part: as one text, <c>https://*.example.org/*</c> would also match <c>https://other.test/.example.org/</c>.</summary>
+    /// <summary>Compares each URL component separately. As one string, <c>https://*.example.org/*</c> would also match <c>https://other.test/.example.org/</c>.</summary>
     /// <param name="normalize">Compare the <see cref="Normalized"/> paths.</param>
     public static bool Fits(string pattern, Uri url, bool normalize)
     {

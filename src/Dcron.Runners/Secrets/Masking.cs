@@ -1,7 +1,7 @@
 namespace Dcron.Runners.Secrets;
 
-/// <summary>The secrets to take out of an attempt's output and reason.</summary>
-/// <param name="Notice">Ends the output. It names the secrets that are too short to be masked.</param>
+/// <summary>The secrets to mask in an attempt's output and reason.</summary>
+/// <param name="Notice">Text appended to the output that lists the secrets too short to mask.</param>
 internal sealed record Masking(byte[][] Forms, string Notice)
 {
     public static Masking Of(byte[][] forms, IReadOnlyDictionary<string, string> secrets) => new(forms, string.Concat(

@@ -6,16 +6,15 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>The ways in which programs print a secret by accident. <see cref="SecretMask"/> also finds each of them in any quoting.</summary>
+/// <summary>The encodings in which programs may accidentally print a secret. <see cref="SecretMask"/> also matches each of them in any quoting.</summary>
 internal static partial class SecretForms
 {
-    /// <summary>What is shorter turns up in any text, and the gaps would give it away.</summary>
+    /// <summary>Shorter values occur in ordinary text, where masking them would reveal the secret.</summary>
     public const int Shortest = 8;
 
-    // At which base64(1) and openssl wrap.
+    // The line widths of base64(1) and openssl.
     private static readonly int[] LineWidths = [76, 64];
 
-    /// <summary>The values of the variables that have sensitive names.</summary>
     public static IEnumerable<string> ValuesIn(IEnumerable<KeyValuePair<string, string>> variables) =>
         from variable in variables
         where SecretNames.Includes(variable.Key) && !SecretNames.IsLocation(variable.Key) && variable.Key != "PWD"
@@ -67,7 +66,7 @@ internal static partial class SecretForms
     [GeneratedRegex("%[0-9A-F]{2}", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex PercentEscape();
 
-    // As in "user:password" of a header: the characters of base64 that these bytes alone decide, behind so many others of a group of three.
+    // The base64 characters that depend only on these bytes when they start at this offset in a 3-byte group, as in a "user:password" header.
     private static string Within(byte[] bytes, int behind) =>
         Convert.ToBase64String([.. new byte[behind], .. bytes])[((behind * 8 + 5) / 6)..((behind + bytes.Length) * 8 / 6)];
 }

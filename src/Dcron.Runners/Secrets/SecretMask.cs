@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>Takes secrets out of bytes that come in pieces. What may be the beginning of one is held back until that is known. For one thread.</summary>
+/// <summary>Masks secrets in a chunked byte stream. A possible start of a secret is held back until more data arrives. Not thread-safe.</summary>
 /// <remarks>
 /// Quoting characters are ignored in both the secret and the text. That finds a secret in the quoting of any shell, however deeply it is nested.
 /// </remarks>
@@ -12,12 +12,12 @@ internal sealed class SecretMask
     // A form that consists mostly of quoting characters would otherwise match ordinary text.
     private const int ShortestUnquoted = 4;
 
-    // Bounds what is held back when the start of a secret is followed by endless quotes.
+    // Limits the bytes held back when the start of a secret is followed by endless quotes.
     private const int MaxQuotingPerByte = 64;
 
     private static readonly byte[] Stars = Encoding.UTF8.GetBytes(SecretNames.Mask);
 
-    // Of POSIX shells, PowerShell and cmd.exe.
+    // Quoting characters of POSIX shells, PowerShell and cmd.exe.
     private static readonly SearchValues<byte> Quoting = SearchValues.Create("\\'\"$`^"u8);
 
     private readonly byte[][] exact, unquoted;
@@ -41,14 +41,14 @@ internal sealed class SecretMask
         return Encoding.UTF8.GetString([.. mask.Pass(Encoding.UTF8.GetBytes(text)), .. mask.End()]);
     }
 
-    /// <summary>Of the same secrets, for another stream.</summary>
+    /// <summary>Creates a mask with the same secrets for another stream.</summary>
     public SecretMask Anew() => new(this);
 
-    /// <summary>What can be shown by now.</summary>
+    /// <summary>Processes a chunk and returns the masked bytes that are safe to emit.</summary>
     public ReadOnlySpan<byte> Pass(ReadOnlySpan<byte> piece)
     {
         byte[] bytes = [.. held, .. piece];
-        // Marked, not replaced: secrets may overlap, and to replace one would leave the rest of the other.
+        // Mark first and replace later. Secrets may overlap, and replacing one would expose the rest of the other.
         var hidden = new bool[bytes.Length];
         heldHidden.CopyTo(hidden, 0);
         var sure = Math.Min(Mark(exact, bytes, positions: [], hidden), MarkUnquoted(bytes, hidden));
@@ -56,7 +56,7 @@ internal sealed class SecretMask
         return Shown(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
     }
 
-    /// <summary>The rest. A secret that was cut off is one still.</summary>
+    /// <summary>Returns the held-back bytes. A truncated secret is still masked.</summary>
     public ReadOnlySpan<byte> End()
     {
         if (held.Length >= SecretForms.Shortest) Array.Fill(heldHidden, true);
@@ -79,7 +79,7 @@ internal sealed class SecretMask
         return sure;
     }
 
-    /// <param name="positions">Where each byte of the text is in <paramref name="hidden"/>; empty: at its own index.</param>
+    /// <param name="positions">Each text byte's index in <paramref name="hidden"/>, or empty if the indexes are the same.</param>
     /// <returns>The position from which the bytes may be the start of a form.</returns>
     private static int Mark(byte[][] forms, ReadOnlySpan<byte> text, int[] positions, bool[] hidden)
     {

@@ -9,7 +9,7 @@ namespace Dcron.Runners.Secrets;
 /// </summary>
 internal static partial class SecretParts
 {
-    // Shorter user information without a password is a user's name.
+    // Shorter user information without a password is treated as a user name, not a token.
     private const int ShortestToken = 20;
 
     private static readonly string[] ValueEnds = [";", "&", " ", " #", ",", "}", "\""];
@@ -24,7 +24,7 @@ internal static partial class SecretParts
         return inUrls.Concat(named).Concat(whole).SelectMany(part => new[] { part, Uri.UnescapeDataString(part) }).Distinct(StringComparer.Ordinal);
     }
 
-    // The password may contain @, so the user information may end at the first or at the last.
+    // The password may contain @, so the user information may end at the first or the last one.
     private static IEnumerable<string> Passwords(string info) =>
         from reading in new[] { info.Split('@')[0], info[..Math.Max(0, info.LastIndexOf('@'))], info }
         let colon = reading.IndexOf(':', StringComparison.Ordinal)

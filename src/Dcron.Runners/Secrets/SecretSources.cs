@@ -5,7 +5,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>Where a node finds the secrets that jobs name, and which jobs may. Each attempt reads them anew, so a changed file needs no restart.</summary>
+/// <summary>Resolves the secrets that jobs reference, and enforces which jobs may use them. Each attempt rereads them, so a changed file needs no restart.</summary>
 public sealed class SecretSources
 {
     public const string VariablePrefix = "DCRON_SECRET_";
@@ -18,7 +18,7 @@ public sealed class SecretSources
     private readonly Func<string, string?> environment;
     private readonly bool requiresRule;
 
-    // By the variable's name: db-password and DB_PASSWORD may be one secret, and must be under one rule.
+    // Keyed by variable name, because db-password and DB_PASSWORD may be the same secret and must share their rules.
     private readonly ILookup<string, AllowRule> rules;
 
     public SecretSources(RunnerOptions options, Func<string, string?> environment)
@@ -30,7 +30,7 @@ public sealed class SecretSources
         rules = options.SecretRules.ToLookup(rule => VariableOf(rule.Secret.Trim('"')), rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels]));
     }
 
-    /// <summary>The node's own, then that of systemd's credentials.</summary>
+    /// <summary>The node's secrets directory, followed by systemd's credentials directory.</summary>
     public IReadOnlyList<string> Folders { get; }
 
     /// <exception cref="NotAllowedException"/>
@@ -61,7 +61,7 @@ public sealed class SecretSources
             using var stream = new MemoryStream(SmallFile.Read(file, MaxBytes));
             using var reader = new StreamReader(stream, Strict, detectEncodingFromByteOrderMarks: true);
             var text = reader.ReadToEnd();
-            // Editors and echo end a password with a line end; a key of several lines needs its last one.
+            // Strip the trailing newline that editors and echo add to a password. A multi-line key keeps it.
             return text.TrimEnd('\r', '\n') is var line && !line.Contains('\n') ? line : text;
         }
         catch (Exception fault) when (fault is FileNotFoundException or DirectoryNotFoundException)

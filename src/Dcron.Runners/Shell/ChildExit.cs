@@ -3,17 +3,17 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>How a process ended: by itself with a code, or by a signal. Neither: nobody can tell.</summary>
+/// <summary>A process's exit code or terminating signal. Both are null if the result is unknown.</summary>
 internal readonly record struct ChildExit(int? Code, int? Signal)
 {
     public static readonly ChildExit Unknown = new(null, null);
 
     public ResourceUsage? Usage { get; init; }
 
-    /// <summary>Why the process could not become the command; null: it did.</summary>
+    /// <summary>Why the process failed to execute the command, or null if it did execute it.</summary>
     public string? StartFailure { get; init; }
 
-    /// <summary>From what wait4 tells.</summary>
+    /// <summary>Parses a wait4 status.</summary>
     public static ChildExit OfStatus(int status)
     {
         var signal = status & 0x7f;
@@ -23,7 +23,7 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
     public string Reason => (Code, Signal) switch
     {
         (0, _) => "",
-        // How a program crashed on Windows, which is looked up by this form.
+        // A Windows crash code, which is documented in hexadecimal.
         ({ } code, _) when code < short.MinValue => $"exit code {code} (0x{code:X8})",
         ({ } code, _) => $"exit code {code}",
         (_, { } signal) => $"killed by {NameOf(signal, Unix.Current)}",

@@ -2,7 +2,7 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>A started process, together with all that it starts in turn.</summary>
+/// <summary>A started process and all its descendants.</summary>
 internal abstract class ChildProcess : IDisposable
 {
     /// <exception cref="CannotStartException"/>
@@ -11,27 +11,27 @@ internal abstract class ChildProcess : IDisposable
 
     public abstract int Pid { get; }
 
-    /// <summary>What it writes; several streams where the system cannot give one. Whoever reads them closes them.</summary>
+    /// <summary>The output, as several streams if the system cannot merge them. The reader closes them.</summary>
     public abstract IReadOnlyList<Stream> Output { get; }
 
-    /// <summary>Null where there is nothing to feed it.</summary>
+    /// <summary>Null if the process gets no standard input.</summary>
     public abstract Stream? Input { get; }
 
-    /// <summary>Completes when the process itself has ended, whatever those that it started still do.</summary>
+    /// <summary>Completes when the process itself has exited, even if its descendants still run.</summary>
     public abstract Task<ChildExit> Exited { get; }
 
-    /// <summary>Asks all of them to end. False: the process itself had ended already.</summary>
+    /// <summary>Asks the process tree to terminate. Returns false if the process itself had already exited.</summary>
     public abstract bool Terminate();
 
-    /// <summary>After <see cref="Terminate"/>: completes when all of them have ended or were killed.</summary>
+    /// <summary>Call this after <see cref="Terminate"/>. Completes when the whole process tree has exited.</summary>
     public virtual Task AllEndedAsync() => Exited;
 
-    /// <summary>Kills all of them.</summary>
+    /// <summary>Kills the process tree.</summary>
     public abstract void Kill();
 
-    /// <summary>Bytes of memory that all of them hold; null where the system does not tell.</summary>
+    /// <summary>The process tree's memory use in bytes, or null if the system does not report it.</summary>
     public virtual long? Memory => null;
 
-    /// <summary>Closes its input, and kills all of them unless the process has ended by itself.</summary>
+    /// <summary>Closes the input, and kills the process tree unless the process has exited on its own.</summary>
     public abstract void Dispose();
 }

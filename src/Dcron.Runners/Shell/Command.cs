@@ -8,11 +8,11 @@ namespace Dcron.Runners.Shell;
 /// <summary>Everything that a <see cref="Supervisor"/> needs to run a command to its end without the node.</summary>
 internal sealed record Command(Launch Launch, AttemptLimits Limits, TimeSpan KillGrace)
 {
-    /// <summary>Null: it has no secrets.</summary>
+    /// <summary>Null if the command has no secrets.</summary>
     public Masking? Masking { get; init; }
 
     public IReadOnlyList<OutputFile> OutputFiles { get; init; } = [];
 
-    /// <summary>Null: its output is not mailed.</summary>
+    /// <summary>Null if the output is not mailed.</summary>
     public CronMail? Mail { get; init; }
 }

@@ -5,18 +5,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// In a container a program is often process 1, which inherits every orphaned process. There the runtime reaps all children, and nobody
-/// would learn how a job ended. So process 1 only starts the node as its child, forwards signals, and exits with the node's exit code.
-/// Its exit kills every process of the container, so it restarts a node whose commands are meant to outlive it.
-/// </summary>
+/// <summary>Acts as init when dcrond is process 1 in a container. There the runtime reaps all children, which would lose the exit codes of jobs. So process 1 only starts the node as a child, forwards signals and returns its exit code. Because its own exit kills the whole container, it restarts a node whose commands must outlive it.</summary>
 public static class FirstProcess
 {
     [SupportedOSPlatformGuard("linux")]
     public static bool IsThis => OperatingSystem.IsLinux() && Environment.ProcessId == 1;
 
-    /// <param name="arguments">Of this program.</param>
-    /// <param name="adopts">The node adopts the commands of its predecessor, so it is restarted as <see cref="NodeRestarts"/> decides.</param>
+    /// <param name="arguments">This program's command-line arguments.</param>
+    /// <param name="adopts">Whether the node adopts its predecessor's commands. If so, it is restarted as <see cref="NodeRestarts"/> decides.</param>
     /// <returns>The exit code of the last node.</returns>
     [SupportedOSPlatform("linux")]
     public static async Task<int> RunNodeAsync(IEnumerable<string> arguments, bool adopts)
@@ -38,7 +34,7 @@ public static class FirstProcess
         }
     }
 
-    /// <summary>Forwards signals to the current node process, and remembers a stop that arrives between two of them.</summary>
+    /// <summary>Forwards signals to the current node process, and remembers a stop request that arrives between two node processes.</summary>
     [SupportedOSPlatform("linux")]
     private sealed class SignalledNode : IDisposable
     {
@@ -61,7 +57,7 @@ public static class FirstProcess
 
         public Task Stopped => stopped.Task;
 
-        /// <returns>Null: the container is stopping, and no node was started.</returns>
+        /// <returns>Null if the container is stopping, so that no node was started.</returns>
         public async Task<(int ExitCode, bool WasRestartRequested)?> RunAsync(ProcessStartInfo start)
         {
             using var process = new Process { StartInfo = start };

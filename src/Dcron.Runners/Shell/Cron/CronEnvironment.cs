@@ -4,13 +4,13 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Cron;
 
-/// <summary>What cron gives a line, apart from its PAM session.</summary>
+/// <summary>The environment that cron gives a line, excluding its PAM session.</summary>
 internal static class CronEnvironment
 {
     /// <summary>cron's own working directory, in which a command stays if it cannot enter its home.</summary>
     public const string FallbackDirectory = "/var/spool/cron";
 
-    /// <summary>cron's defaults, then the file's variables, which cannot change the user's name. PAM's variables rank between the two parts.</summary>
+    /// <summary>Builds cron's defaults plus the file's variables, which cannot override the user name. PAM's variables override the first part but not the second.</summary>
     public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Of(
         ShellWork work, Account account, CronFlavor flavor, IEnumerable<KeyValuePair<string, string>> ofNode)
     {
@@ -25,7 +25,7 @@ internal static class CronEnvironment
         return (below, above);
     }
 
-    /// <summary>The work with the shell and the directory that the file's variables select.</summary>
+    /// <summary>Applies the shell and working directory that the crontab's variables select.</summary>
     public static ShellWork Apply(ShellWork work, CronLaunch cron) => work with
     {
         Shell = work.Environment.GetValueOrDefault("SHELL") is { Length: > 0 } shell ? shell : work.Shell,
@@ -34,7 +34,7 @@ internal static class CronEnvironment
         User = cron.InheritsEnvironment ? null : work.User,
     };
 
-    /// <summary>The node's account, also in a container where it has only a number.</summary>
+    /// <summary>The node's account, even in a container where it has only a UID.</summary>
     public static Account NodeAccount() =>
         Account.FindNodesOwn() ?? new Account(LibC.geteuid().ToString(CultureInfo.InvariantCulture), LibC.geteuid(), LibC.getegid(), "/");
 }

@@ -6,21 +6,21 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Cron;
 
-/// <summary>The message that a watched line's output is mailed in, with the headers and sendmail options of Debian's cron.</summary>
-/// <param name="Limit">Bytes of output at most; 0: no limit.</param>
+/// <summary>The email that carries a watched line's output, with the headers and sendmail options of Debian's cron.</summary>
+/// <param name="Limit">Maximum bytes of output, or 0 for no limit.</param>
 internal sealed record CronMail(bool OnlyFailures, long Limit)
 {
-    /// <summary>Null: <see cref="Problem"/> prevents the mail.</summary>
+    /// <summary>Null if <see cref="Problem"/> prevents sending.</summary>
     public Launch? Sendmail { get; init; }
 
-    /// <summary>With the empty line that ends them, and not yet masked.</summary>
+    /// <summary>The unmasked headers, including the terminating empty line.</summary>
     public string Headers { get; init; } = "";
 
-    /// <summary>Is noted only in the output of a run that has something to mail.</summary>
+    /// <summary>Why the mail cannot be sent. It appears in the output only if the run has something to mail.</summary>
     public string Problem { get; init; } = "";
 
     /// <summary>Blocks on the file system and the account database.</summary>
-    /// <returns>Null: the run sends no mail.</returns>
+    /// <returns>Null if the run sends no mail.</returns>
     public static CronMail? Of(ShellWork work, Run run)
     {
         if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows()) return null;
@@ -36,7 +36,7 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
                 return mail with { Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas" };
             if (!File.Exists(program)) return mail with { Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"" };
             to = string.Join(',', recipients);
-            // Headers show the references to secrets, since a short secret cannot be masked.
+            // Headers use the unresolved secret references, because a short secret cannot be masked.
             var headers = HeadersOf(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
             return mail with { Sendmail = LaunchOf(program, to, account, run.Node), Headers = headers };
         }
@@ -46,7 +46,7 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
         }
     }
 
-    // None of the file's variables: setpriv starts as root, and sendmail is often setuid.
+    // Omits the crontab's variables, because setpriv starts as root and sendmail is often setuid.
     private static Launch LaunchOf(string program, string to, Account account, string node)
     {
         var variables = new Dictionary<string, string> { ["PATH"] = CronFlavor.Debian.Path, ["HOME"] = account.Home, ["LOGNAME"] = account.Name };

@@ -6,15 +6,15 @@ namespace Dcron.Runners.Shell.Cron;
 /// <summary>Pipes one message to sendmail.</summary>
 internal static class MailDelivery
 {
-    /// <summary>How long the result of an attempt waits, so that a failure can be noted in its output.</summary>
+    /// <summary>How long an attempt's result waits for sendmail, so that a failure can be added to its output.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Some sendmail programs have no queue, and talk to a slow server themselves.</summary>
+    /// <summary>Long, because some sendmail programs have no queue and talk directly to a slow server.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     private const int MaxComplaint = 1024;
 
-    /// <returns>Why it failed; null: sendmail has accepted the message.</returns>
+    /// <returns>The failure reason, or null if sendmail accepted the message.</returns>
     public static async Task<string?> SendAsync(Launch sendmail, string headers, OutputSpool body, TimeProvider clock)
     {
         using var timeout = new CancellationTokenSource(Timeout, clock);
@@ -32,7 +32,7 @@ internal static class MailDelivery
         }
         catch (Exception fault)
         {
-            // No fault in the mail may change the job's result.
+            // A mail failure must never change the job's result.
             return timeout.IsCancellationRequested ? "sendmail timed out" : fault.Message;
         }
     }
