@@ -26,13 +26,17 @@ internal static class CronEnvironment
     }
 
     /// <summary>Applies the shell and working directory that the crontab's variables select.</summary>
-    public static ShellWork Apply(ShellWork work, CronLaunch cron) => work with
+    public static ShellWork Apply(ShellWork work, CronLaunch cron)
     {
-        Shell = work.Environment.GetValueOrDefault("SHELL") is { Length: > 0 } shell ? shell : work.Shell,
-        WorkingDirectory = work.Environment.GetValueOrDefault("HOME") is { Length: > 0 } home ? home : cron.InheritsEnvironment ? null : work.WorkingDirectory,
-        // The node's own user may have no name.
-        User = cron.InheritsEnvironment ? null : work.User,
-    };
+        var defaultDirectory = cron.InheritsEnvironment ? null : work.WorkingDirectory;
+        return work with
+        {
+            Shell = work.Environment.GetValueOrDefault("SHELL") is { Length: > 0 } shell ? shell : work.Shell,
+            WorkingDirectory = work.Environment.GetValueOrDefault("HOME") is { Length: > 0 } home ? home : defaultDirectory,
+            // The node's own user may have no name.
+            User = cron.InheritsEnvironment ? null : work.User,
+        };
+    }
 
     /// <summary>The node's account, even in a container where it has only a UID.</summary>
     public static Account NodeAccount() =>
