@@ -5,15 +5,15 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Connectors;
 
-/// <summary>What the connections of all kinds have in common. Each attempt has its own, so that no job rides on another's password.</summary>
+/// <summary>Settings shared by all connectors. Each attempt opens its own connection, so that no job can use another's credentials.</summary>
 internal static class Connections
 {
     public const string ClientName = "dcron";
 
-    /// <summary>How long a server may take to let a client in.</summary>
+    /// <summary>Timeout for connecting and authenticating.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Which certificates of servers are good; null: those that the system trusts.</summary>
+    /// <summary>The server certificate validator for a job, or null to use the system's trust store.</summary>
     public static RemoteCertificateValidationCallback? Trust(ConnectorWork work)
     {
         if (work.Flag("tls.skipVerify")) return (_, certificate, _, _) => certificate is not null;
@@ -27,7 +27,7 @@ internal static class Connections
         };
     }
 
-    /// <summary>The certificates of <c>tls.caFile</c>; null: the job names none.</summary>
+    /// <summary>The certificates in <c>tls.caFile</c>, or null if the job does not set it.</summary>
     public static X509Certificate2Collection? Authorities(ConnectorWork work)
     {
         if (work.Text("tls.caFile") is not { } file) return null;

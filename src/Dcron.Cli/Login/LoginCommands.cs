@@ -7,10 +7,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Login;
 
-/// <summary>
-/// A person's session on the command line. The token goes from the browser to the terminal, and no code the other way: so it brings the
-/// fingerprint by which the node is checked, and nobody can be talked into approving a stranger's terminal.
-/// </summary>
+/// <summary><c>dcron login</c> and <c>dcron logout</c>. The user copies a token from the browser to the terminal, instead of a device code the other way. The token carries the CA fingerprint that verifies the node, and a user cannot be tricked into approving another person's terminal.</summary>
 internal static class LoginCommands
 {
     public static Verb Login(GlobalOptions options)
@@ -43,7 +40,7 @@ internal static class LoginCommands
             }
             catch (Failure refused) when (refused.Status == 401)
             {
-                // It has ended already.
+                // The session has already ended.
             }
 
             session.Terminal.Note($"signed out of {name}");
@@ -63,7 +60,7 @@ internal static class LoginCommands
         using var mine = options.Open(parsed, [endpoint], token.Text);
         var answer = await mine.Api.WhoAmIAsync(cancel);
         var me = answer.Value;
-        // Others may have changed it while somebody was at the browser.
+        // Reload the file, which may have changed while the user was in the browser.
         file = ContextCommands.Open(terminal);
         var known = file.EndpointsOf(name);
         file.Set(name, known.Any(one => IsSame(one, address)) ? [endpoint, .. known.Where(one => !IsSame(one, address))] : [endpoint], token.Text);
@@ -94,7 +91,7 @@ internal static class LoginCommands
 
     private static bool IsSame(string url, Uri address) => url.TrimEnd('/') + "/" == address.AbsoluteUri;
 
-    // The context that 'dcrond init' has made may hold the only copy of an administrator's token.
+    // Never overwrite an API token: the context from 'dcrond init' may hold the only copy of the administrator token.
     private static bool IsFree(ContextFile file, string name) => file.TokenOf(name) is not { } text || LoginIn(text) is not null;
 
     private static Token? LoginIn(string? text) => Token.TryParse(text, out var token, out _) && token.Kind == "cli" ? token : null;

@@ -5,22 +5,21 @@ using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Migration;
 
-/// <summary>The way of many jobs from a Dkron into Dcron: each is checked by the server before the first is copied.</summary>
+/// <summary>Copies jobs from Dkron to Dcron. The server validates all of them before the first is copied.</summary>
 internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord> jobs)
 {
     private readonly ConcurrentDictionary<string, PlainAnswer> answers = new(StringComparer.Ordinal);
 
     public IReadOnlyList<DkronRecord> Jobs => jobs;
 
-    /// <summary>How many were copied.</summary>
     public int Copied { get; private set; }
 
-    /// <summary>What the server said of a job last; null: it was not asked.</summary>
+    /// <summary>The server's latest response for a job. Null if the job has not been sent.</summary>
     public PlainAnswer? Answer(DkronRecord job) => answers.GetValueOrDefault(job.Name);
 
     public Task CheckAsync(CancellationToken cancel) => SendAsync(jobs, "v1/jobs?dryrun", cancel);
 
-    /// <summary>Copies what was found acceptable, parents before their children.</summary>
+    /// <summary>Copies the jobs that passed validation, parents before their children.</summary>
     public async Task CopyAsync(CancellationToken cancel)
     {
         var left = jobs.Where(IsAcceptable).ToList();
@@ -28,7 +27,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         {
             var names = left.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
             var ready = left.Where(job => !names.Contains(job.Parent)).ToList();
-            // A ring of parents has no first one: the server says what is missing.
+            // In a dependency cycle no job is ready. Send them all, and let the server report the missing parents.
             if (ready.Count == 0) ready = left;
             await SendAsync(ready, "v1/jobs", cancel);
             Copied += ready.Count(IsAcceptable);
@@ -36,7 +35,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         }
     }
 
-    /// <exception cref="Failure">Some were; each is listed with the reason.</exception>
+    /// <exception cref="Failure">Some jobs were rejected. The failure lists each with its reason.</exception>
     public void ThrowIfRefused(string consequence)
     {
         var refused = jobs.Where(job => !IsAcceptable(job)).ToList();

@@ -5,14 +5,14 @@ using Dcron.Contracts.Dkron;
 
 namespace Dcron.Cli.Migration;
 
-/// <summary>A job of a running Dkron.</summary>
-/// <param name="Json">The whole record, as it is sent on.</param>
+/// <summary>A job read from a running Dkron server.</summary>
+/// <param name="Json">The full job record, as it is forwarded to Dcron.</param>
 internal sealed record DkronRecord(string Name, string Parent, string Schedule, string Json)
 {
-    /// <exception cref="Failure">The address is invalid, or there is no Dkron at it.</exception>
+    /// <exception cref="Failure">The address is invalid, or no Dkron server responds there.</exception>
     public static async Task<IReadOnlyList<DkronRecord>> ReadAllAsync(string address, bool disabled, TimeSpan timeout, CancellationToken cancel)
     {
-        // What stands before an @ may be a password.
+        // Omit the part before an @ from the error, because it may contain a password.
         var server = DkronServer.At(address)
             ?? throw Failure.WrongCall($"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080.");
         try

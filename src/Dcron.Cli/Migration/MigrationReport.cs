@@ -4,10 +4,10 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Migration;
 
-/// <summary>What a migration would do, and did.</summary>
+/// <summary>Prints the plan or the result of a migration.</summary>
 internal static class MigrationReport
 {
-    /// <summary>The jobs, and below them each difference once with the jobs that it is about.</summary>
+    /// <summary>Prints the jobs of a dry run, then each difference in behaviour with the jobs that it affects.</summary>
     public static void PrintPlan(Session session, DkronMigration migration, bool dryRun)
     {
         if (dryRun) session.Print(json => WriteJobs(json, migration), Acceptable(migration), () => PrintJobs(session.Terminal, migration));

@@ -5,7 +5,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Nodes;
 
-/// <summary>Who belongs to the cluster: invitations, certificates, revocation, a new authority.</summary>
+/// <summary>The commands for node invitations, certificates, revocation and CA rotation.</summary>
 internal static class NodeCertificates
 {
     public static Verb Invite(GlobalOptions options)

@@ -6,7 +6,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Nodes;
 
-/// <summary>Takes a node out of work, and gives it back.</summary>
+/// <summary><c>dcron node drain</c> and <c>dcron node undrain</c>.</summary>
 internal static class NodeDrains
 {
     public static Verb Drain(GlobalOptions options)

@@ -11,7 +11,7 @@ internal static class NodeListVerb
 {
     private const int MaxWarnings = 10;
 
-    /// <summary>Of a longer list it says how to shorten it.</summary>
+    /// <summary>Lists with more nodes than this end with a hint about filters.</summary>
     private const int Screenful = 100;
 
     public static Verb Build(GlobalOptions options)

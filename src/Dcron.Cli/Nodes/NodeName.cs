@@ -10,7 +10,7 @@ internal static class NodeName
     public static Argument<string> Argument(GlobalOptions options) =>
         new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node list'." }.Suggest(options, Suggestions.NodesAsync);
 
-    /// <exception cref="Failure">The text can be no node's name; sent as it is, it could even mean another address.</exception>
+    /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
     public static string Checked(string name) =>
         name.Trim('.').Length > 0 ? name : throw Failure.WrongCall($"'{name}' is not a valid node name.");
 }

@@ -3,17 +3,14 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// <c>--yes</c>: whoever sits at a terminal is asked before something is destroyed. A script cannot be asked: it has its way where the call names
-/// what it is about, and must say <c>--yes</c> where the server would find that out.
-/// </summary>
+/// <summary>The <c>--yes</c> option. Destructive commands prompt on a terminal. Without one, they proceed if the arguments name every affected resource, and otherwise require <c>--yes</c>.</summary>
 internal sealed class Confirmation
 {
     public Option<bool> Option { get; } = new("--yes", "-y") { Description = "Skip the confirmation prompt." };
 
-    /// <param name="question">Such as <c>Delete job a?</c></param>
-    /// <param name="named">The call names all that is destroyed.</param>
-    /// <exception cref="Failure">The answer is no, or nobody can be asked who must be.</exception>
+    /// <param name="question">For example, <c>Delete job a?</c></param>
+    /// <param name="named">True if the arguments name every affected resource.</param>
+    /// <exception cref="Failure">The user declined, or a required prompt is impossible without a terminal.</exception>
     public void Get(ParseResult parsed, Terminal terminal, string question, bool named = true)
     {
         if (parsed.GetValue(Option)) return;

@@ -1,13 +1,13 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>Facts of one thing: a name and a value a line, empty ones left out.</summary>
+/// <summary>Prints one name and value per line, omitting empty values.</summary>
 internal sealed class Facts
 {
     private readonly List<(string Name, string Piped, string Value)> facts = [];
 
     public void Add(string name, object? value) => Add(name, name, value);
 
-    /// <param name="piped">The released name, which scripts read.</param>
+    /// <param name="piped">The name to print when output is redirected. It keeps its released spelling, because scripts read it.</param>
     public void Add(string name, string piped, object? value)
     {
         if (ValueText.Of(value) is { Length: > 0 } text) facts.Add((name, piped, text));
@@ -19,7 +19,7 @@ internal sealed class Facts
         var width = shown.Max(fact => fact.Name.Length) + 2;
         foreach (var (name, value) in shown)
         {
-            // What has several lines, such as a script, stays legible: further lines start where the first one does.
+            // Align the continuation lines of a multi-line value, such as a script, with its first line.
             var heading = Tone.Paint(terminal, Tone.Heading, name) + new string(' ', width - name.Length);
             foreach (var line in value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n').Select(Legible))
             {

@@ -1,14 +1,11 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// Rows under headings. A terminal has colours, and a last column that is folded to fit; elsewhere each row is one line that grep, awk and cut
-/// can read, with a dash for what is empty.
-/// </summary>
+/// <summary>A text table. On a terminal it has colours and wraps the last column. When redirected, each row is one line for grep, awk and cut, with a dash for an empty cell.</summary>
 internal sealed class Grid(params string[] headings)
 {
     private const string Gap = "  ";
 
-    // A column of text that is narrower than that is harder to read than lines which the terminal breaks.
+    // A narrower column would be harder to read than the terminal's own line wrapping.
     private const int NarrowestFold = 20;
 
     // Scripts read the piped headings, so those keep their released spelling.
@@ -46,7 +43,7 @@ internal sealed class Grid(params string[] headings)
         else PrintColumns(terminal.Out, widths);
     }
 
-    /// <summary>Control characters in what somebody else wrote must not move the cursor of whoever reads it.</summary>
+    /// <summary>Prevents untrusted text from moving the terminal's cursor.</summary>
     private static string Clean(string text) =>
         text.Any(char.IsControl) ? new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]) : text;
 
@@ -77,7 +74,7 @@ internal sealed class Grid(params string[] headings)
 
     private static string Pad(string cell, int column, int[] widths) => new(' ', Math.Max(0, widths[column] - TextWidth.Of(cell)));
 
-    /// <summary>Lines of at most that width, broken between words where there are some.</summary>
+    /// <summary>Wraps text to the given width, at word boundaries where possible.</summary>
     private static List<string> Fold(string text, int width)
     {
         var lines = new List<string>();

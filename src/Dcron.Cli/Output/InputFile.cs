@@ -3,18 +3,18 @@ using Dcron.Core.Files;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>A file that the call names, or standard input.</summary>
+/// <summary>Reads a file argument, where <c>-</c> means standard input.</summary>
 internal static class InputFile
 {
     public const string StandardInput = "-";
 
-    /// <summary>More is not read at once.</summary>
+    /// <summary>The maximum size of a file that is read into memory.</summary>
     public const int MaxBytes = 64 * 1024 * 1024;
 
     public static string NameOf(string file) => file == StandardInput ? "standard input" : file;
 
-    /// <param name="name">What errors call it. Null: its path.</param>
-    /// <exception cref="Failure">It cannot be opened.</exception>
+    /// <param name="name">The name to use in errors. Defaults to the path.</param>
+    /// <exception cref="Failure">The file cannot be opened.</exception>
     public static Stream Open(string file, Terminal terminal, string? name = null)
     {
         try
@@ -32,33 +32,33 @@ internal static class InputFile
         }
     }
 
-    /// <exception cref="Failure">It cannot be read, is too large, or is no text that <see cref="FileText"/> reads.</exception>
+    /// <exception cref="Failure">The file cannot be read, is too large, or cannot be decoded by <see cref="FileText"/>.</exception>
     public static string ReadText(string file, Terminal terminal, string? name = null)
     {
         using var stream = Open(file, terminal, name);
         return ReadText(stream, name ?? NameOf(file));
     }
 
-    /// <param name="name">For messages.</param>
-    /// <exception cref="Failure">As for a file.</exception>
+    /// <param name="name">The name to use in errors.</param>
+    /// <exception cref="Failure">The stream cannot be read, is too large, or cannot be decoded.</exception>
     public static string ReadText(Stream stream, string name) => Decode(ReadBytes(stream, name), name);
 
-    /// <summary>For a file that holds a credential. No error names it, because the credential itself may have been given in its place.</summary>
-    /// <param name="name">What errors call it instead.</param>
-    /// <exception cref="Failure">As for any file.</exception>
+    /// <summary>Reads a credential file. Errors omit the path, because the user may have passed the credential itself.</summary>
+    /// <param name="name">The name to use in errors.</param>
+    /// <exception cref="Failure">The file cannot be read or decoded, is too large, or is empty.</exception>
     public static string ReadCredential(string file, string name, Terminal terminal) =>
         ReadText(file, terminal, name).TrimEnd('\r', '\n') is var text && !string.IsNullOrWhiteSpace(text)
             ? text
             : throw Failure.WrongCall($"{name} is empty.");
 
-    /// <exception cref="Failure">It cannot be read, or is too large.</exception>
+    /// <exception cref="Failure">The file cannot be read or is too large.</exception>
     public static byte[] ReadBytes(string file, Terminal terminal)
     {
         using var stream = Open(file, terminal);
         return ReadBytes(stream, NameOf(file));
     }
 
-    /// <exception cref="Failure">It is no text that <see cref="FileText"/> reads.</exception>
+    /// <exception cref="Failure"><see cref="FileText"/> cannot decode the content.</exception>
     public static string Decode(byte[] content, string name)
     {
         try

@@ -4,7 +4,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>JSON for programs: one value on one line.</summary>
+/// <summary>Prints machine-readable JSON, one value per line.</summary>
 internal static class JsonOutput
 {
     public static void Print(Terminal terminal, JsonElement value)
@@ -19,7 +19,7 @@ internal static class JsonOutput
         return JsonElement.Parse(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
     }
 
-    /// <summary>Prints the items as they arrive, so that a long list needs no memory.</summary>
+    /// <summary>Prints the items as they arrive, so that a long list is not buffered.</summary>
     public static async Task PrintListAsync(Terminal terminal, IAsyncEnumerable<JsonElement> items)
     {
         var separator = "[";

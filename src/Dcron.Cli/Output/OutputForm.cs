@@ -1,17 +1,17 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>For whom a command prints. The words are those of <c>--output</c>.</summary>
+/// <summary>The values of <c>--output</c>.</summary>
 internal enum OutputForm
 {
-    /// <summary>For people.</summary>
+    /// <summary>Human-readable text.</summary>
     Table,
 
-    /// <summary>For programs: what the server answered.</summary>
+    /// <summary>The server's response as JSON, for scripts.</summary>
     Json,
 
-    /// <summary>The same, for people who edit it.</summary>
+    /// <summary>The server's response as YAML, for editing.</summary>
     Yaml,
 
-    /// <summary>Only the names of what the answer is about, a line each, for <c>xargs</c>.</summary>
+    /// <summary>Only names or IDs, one per line, for <c>xargs</c>.</summary>
     Name,
 }

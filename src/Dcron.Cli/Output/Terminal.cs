@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>What surrounds the program: its streams, whether a person looks at them, its variables and its clock.</summary>
+/// <summary>The CLI's environment: standard streams, terminal detection, environment variables and clock.</summary>
 internal sealed record Terminal(
     Func<Stream> OpenInput,
     TextWriter Out,
@@ -15,29 +15,29 @@ internal sealed record Terminal(
     Func<string, string?> Variable,
     TimeProvider Clock) : IDisposable
 {
-    /// <summary>A person sits there who can answer.</summary>
+    /// <summary>True if the session is interactive.</summary>
     public bool CanAsk { get; init; }
 
-    /// <summary>The terminal shows colours, and its user wants them.</summary>
+    /// <summary>True if the terminal supports colours and the user has not disabled them.</summary>
     public bool HasColours { get; init; }
 
     /// <summary>The process ends when the command does. False in tests.</summary>
     public bool IsOfProcess { get; private init; }
 
-    /// <summary>The name of the account; null: the system does not say.</summary>
+    /// <summary>The OS user name, or null if the environment does not provide it.</summary>
     public string? Account => Variable("USER") ?? Variable("USERNAME");
 
     /// <summary>The machine's host name, with its domain if it has one. No DNS query is made.</summary>
     public Func<string> HostName { get; init; } = () => Dns.GetHostName();
 
-    /// <summary>Columns and lines; asked for each time, since a window is resized.</summary>
+    /// <summary>The size in columns and lines. It is queried each time, because the window can be resized.</summary>
     public Func<(int Width, int Height)> Size { get; init; } = () => (100, 30);
 
     public static Terminal OfProcess()
     {
-        // The console's code page lacks most letters. This goes around it, and leaves it as it is for the programs after this one.
+        // The console's code page lacks most characters. UTF-16 output bypasses it without changing it for later programs.
         if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected) Console.OutputEncoding = Encoding.Unicode;
-        // Console.Out flushes after every write, which a person wants and a pipe of 100,000 lines does not.
+        // Console.Out flushes after every write, which is too slow for large redirected output.
         var output = Console.IsOutputRedirected
             ? new StreamWriter(OpenOutput(), new UTF8Encoding(false), 64 * 1024)
             : Console.Out;
@@ -57,7 +57,7 @@ internal sealed record Terminal(
         };
     }
 
-    /// <summary>Asks, and waits for a line; null: the input has ended.</summary>
+    /// <summary>Prompts for a line. Returns null at the end of input.</summary>
     public string? Ask(string question)
     {
         Out.Flush();
@@ -67,21 +67,20 @@ internal sealed record Terminal(
         return input.ReadLine();
     }
 
-    /// <summary>A line for people about what was done or found, kept out of the way of programs that read the output.</summary>
+    /// <summary>Prints an informational line on standard error, so that it does not mix with the output that scripts read.</summary>
     public void Note(string line) => Error.WriteLine(line);
 
     private static bool ShowsColours()
     {
         if (Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 } || Environment.GetEnvironmentVariable("TERM") == "dumb") return false;
-        // An older Windows console has to be switched over first, which this does.
+        // Reading this capability also enables ANSI mode on older Windows consoles.
         return !OperatingSystem.IsWindows() || AnsiConsole.Profile.Capabilities.Ansi;
     }
 
-    /// <summary>Whether a write failed since whoever read the output has had enough, as <c>head</c> does.</summary>
+    /// <summary>True if a write failed because the reader closed the pipe, as <c>head</c> does.</summary>
     public static bool IsReaderGone(Exception e) => e is IOException { HResult: BrokenPipe };
 
-    // The console's own stream keeps silent about a reader that has gone, and a tail would never end. Only a pipe has one: a file is
-    // shared with the programs before and after this one, and that stream alone keeps their place in it.
+    // The console stream ignores a broken pipe, so a tail command would never end: write to pipes directly. Files still need the console stream, which alone maintains the file offset shared with other programs.
     private static Stream OpenOutput()
     {
         if (OperatingSystem.IsWindows()) return Console.OpenStandardOutput();
@@ -95,7 +94,7 @@ internal sealed record Terminal(
 
     public void Dispose() => Flush();
 
-    /// <summary>Brings what was printed to whoever reads it, if there is somebody still.</summary>
+    /// <summary>Flushes standard output, ignoring a broken pipe.</summary>
     public void Flush()
     {
         try
@@ -104,7 +103,7 @@ internal sealed record Terminal(
         }
         catch (IOException e) when (IsReaderGone(e))
         {
-            // Nobody misses the rest.
+            // The reader has closed the pipe.
         }
     }
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>How many columns a text takes on a terminal: names may be of any script.</summary>
+/// <summary>Measures text in terminal columns, including wide and zero-width characters.</summary>
 internal static class TextWidth
 {
     public static int Of(string text) => Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(Of);
@@ -13,7 +13,7 @@ internal static class TextWidth
         : IsWide(rune.Value) ? 2
         : 1;
 
-    // The blocks of Chinese, Japanese and Korean letters, and of pictures.
+    // The Unicode blocks of Chinese, Japanese and Korean characters, and of emoji.
     private static bool IsWide(int value) => value is
         (>= 0x1100 and <= 0x115F) or (>= 0x2E80 and <= 0xA4CF) or (>= 0xAC00 and <= 0xD7A3) or (>= 0xF900 and <= 0xFAFF) or (>= 0xFE30 and <= 0xFE6F)
         or (>= 0xFF00 and <= 0xFF60) or (>= 0xFFE0 and <= 0xFFE6) or (>= 0x1F300 and <= 0x1FAFF) or (>= 0x20000 and <= 0x3FFFD);

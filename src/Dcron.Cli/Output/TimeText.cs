@@ -4,18 +4,15 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// Times of a call, which the server gets as RFC 3339: such a time, a local date with an optional time of day, or a duration. What was made
-/// of the last two is said, since nobody can see it in the call.
-/// </summary>
+/// <summary>Converts time arguments to RFC 3339 for the server. Accepts RFC 3339, a local date with an optional time, or a duration. The interpretation of a local time is printed, because the argument does not show it.</summary>
 internal static class TimeText
 {
     private static readonly TimeSpan Longest = TimeSpan.FromDays(3660);
 
     private static readonly string[] Local = ["yyyy-MM-dd", "yyyy-MM-dd HH:mm", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ss"];
 
-    /// <returns>Null where the call does not have the option.</returns>
-    /// <exception cref="Failure">Its text is no time.</exception>
+    /// <returns>Null if the option was not given.</returns>
+    /// <exception cref="Failure">The value is not a valid time.</exception>
     public static string? Of(ParseResult parsed, Option<string?> option, Terminal terminal) =>
         Read(parsed.GetResult(option)?.IdentifierToken?.Value ?? option.Name, parsed.GetValue(option), terminal);
 
@@ -23,10 +20,10 @@ internal static class TimeText
     public static DateTimeOffset? InstantOf(ParseResult parsed, Option<string?> option, Terminal terminal) =>
         Of(parsed, option, terminal) is { } text && Instants.TryParse(text, out var at) ? at : null;
 
-    /// <param name="option">That has the text, such as <c>--from</c>.</param>
-    /// <param name="ahead">A duration counts from now on; else it is so long ago.</param>
-    /// <returns>Null where the text is.</returns>
-    /// <exception cref="Failure">The text is no time.</exception>
+    /// <param name="option">The option's name for messages, such as <c>--from</c>.</param>
+    /// <param name="ahead">If true, a duration means a future time rather than a past one.</param>
+    /// <returns>Null if the text is null.</returns>
+    /// <exception cref="Failure">The text is not a valid time.</exception>
     public static string? Read(string option, string? text, Terminal terminal, bool ahead = false)
     {
         if (text is null) return null;

@@ -1,6 +1,6 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>The colours of words that say how something is: those of the terminal's own theme, and none where its user wants none.</summary>
+/// <summary>ANSI styles for headings and status words. The colours come from the terminal's theme and can be disabled.</summary>
 internal static class Tone
 {
     public const string Heading = "1";

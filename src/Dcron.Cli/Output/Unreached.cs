@@ -1,6 +1,6 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>Nodes that have not confirmed a change: they may still start what they had.</summary>
+/// <summary>Warns of nodes that have not confirmed a change, and so may still start attempts that were already armed.</summary>
 internal static class Unreached
 {
     public static void Note(Terminal terminal, IEnumerable<string> unreached)

@@ -1,19 +1,19 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>Values of responses as they are printed for people.</summary>
+/// <summary>Formats response values for display.</summary>
 internal static class ValueText
 {
-    /// <summary>As the API writes it: with milliseconds only where there are any.</summary>
+    /// <summary>Uses the API's format, which includes milliseconds only if they are non-zero.</summary>
     public static string Text(this DateTimeOffset at) => at.Millisecond == 0 ? Instants.Text(at) : Instants.TextInMilliseconds(at);
 
     public static string Text(this DateOnly day) => day.ToString("O");
 
-    /// <summary>As <c>a=1 b=2</c>.</summary>
+    /// <summary>Formats pairs as <c>a=1 b=2</c>.</summary>
     public static string Text(this IReadOnlyDictionary<string, string> pairs) => string.Join(' ', pairs.Select(pair => $"{pair.Key}={pair.Value}"));
 
-    /// <summary>A text, a number or a time; empty for null.</summary>
+    /// <summary>Formats a string, number or time. Null becomes an empty string.</summary>
     public static string Of(object? value) => value is DateTimeOffset at ? at.Text() : value?.ToString() ?? "";
 
-    /// <summary>What a put has done.</summary>
+    /// <summary>Formats the <c>change</c> field of a PUT response.</summary>
     public static string Change(string? change) => change is "none" ? "unchanged" : change ?? "";
 }

@@ -1,6 +1,6 @@
 namespace Dcron.Cli.Pbm;
 
-/// <summary>The keys that somebody presses, Ctrl+C among them.</summary>
+/// <summary>A source of key presses, including Ctrl+C.</summary>
 internal interface IKeyboard
 {
     bool HasKey { get; }
@@ -9,7 +9,7 @@ internal interface IKeyboard
     ConsoleKeyInfo Read();
 }
 
-/// <summary>That of the terminal. Until it is disposed, Ctrl+C does not end the program.</summary>
+/// <summary>The console's keyboard. Until it is disposed, Ctrl+C does not terminate the program.</summary>
 internal sealed class ConsoleKeyboard : IKeyboard, IDisposable
 {
     public ConsoleKeyboard() => Console.TreatControlCAsInput = true;

@@ -2,8 +2,8 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>A line that is typed, with the keys that shells have: arrows, history, completion by tab, Ctrl+A, E, K, U, W, L, C, D.</summary>
-/// <param name="complete">Offers words for the text before the cursor.</param>
+/// <summary>A line editor with shell key bindings: arrows, history, tab completion and Ctrl+A, E, K, U, W, L, C and D.</summary>
+/// <param name="complete">Returns completions for the text before the cursor.</param>
 internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string prompt, Func<string, IReadOnlyList<string>> complete)
 {
     private readonly List<string> history = [];
@@ -11,7 +11,7 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
     private int cursor;
     private int place;
 
-    /// <summary>The line; null: whoever types wants to leave.</summary>
+    /// <summary>Reads a line. Returns null if the user exits with Ctrl+D.</summary>
     public string? Read()
     {
         (text, cursor, place) = ("", 0, history.Count);
@@ -112,7 +112,7 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
         return length;
     }
 
-    // A line that is longer than the terminal shows the part around the cursor: drawn over two lines it could not be drawn again.
+    // A long line scrolls horizontally around the cursor, because a wrapped line could not be redrawn.
     private void Draw()
     {
         var room = Math.Max(10, terminal.Size().Width - prompt.Length - 1);

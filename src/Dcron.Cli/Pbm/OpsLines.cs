@@ -4,13 +4,13 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>The operators' commands of a node: the palettes that it has, and the answers to their lines.</summary>
+/// <summary>Runs and tab-completes a node's operator commands, which are grouped into palettes.</summary>
 internal sealed class OpsLines(DcronApiClient api)
 {
     private IReadOnlyList<OpsPaletteResponse>? palettes;
 
-    /// <summary>Prints the answer as it comes.</summary>
-    /// <exception cref="Failure">The server refused, or could not be reached.</exception>
+    /// <summary>Runs a command and streams its output.</summary>
+    /// <exception cref="Failure">The server rejected the command or is unreachable.</exception>
     public async Task RunAsync(string line, TextWriter output, CancellationToken cancel)
     {
         await foreach (var said in api.RunOpsAsync(line, cancel))
@@ -20,7 +20,7 @@ internal sealed class OpsLines(DcronApiClient api)
         }
     }
 
-    /// <summary>What may come next after this text.</summary>
+    /// <summary>Returns the completions for a partial command line.</summary>
     public async Task<IReadOnlyList<string>> SuggestAsync(string text, CancellationToken cancel)
     {
         palettes ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;

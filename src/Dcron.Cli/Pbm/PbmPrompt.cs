@@ -4,7 +4,7 @@ using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>The prompt: a line, its answer, the next line. What goes wrong with one line does not end it.</summary>
+/// <summary>The interactive shell. A failed command does not end it.</summary>
 internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard keys)
 {
     private static readonly TimeSpan BetweenKeys = TimeSpan.FromMilliseconds(50);
@@ -30,7 +30,7 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
         }
     }
 
-    // The keyboard is looked at meanwhile, since a command such as 'log tail' has no other end.
+    // Poll for Ctrl+C while the command runs, because commands such as 'log tail' never end otherwise.
     private async Task RunAsync(string line, CancellationToken cancel)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -50,7 +50,7 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
         }
     }
 
-    // The editor wants the words at once, and nothing else happens while a key is handled.
+    // The line editor is synchronous. Blocking is harmless, because nothing else runs while a key is handled.
     private IReadOnlyList<string> Suggest(string text)
     {
         try

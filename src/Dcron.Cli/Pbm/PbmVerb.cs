@@ -5,7 +5,7 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>The operators' commands as those know them who have used Petabridge.Cmd: a prompt, or one command for a script.</summary>
+/// <summary><c>dcron pbm</c>: Petabridge.Cmd-style operator commands, as an interactive shell or a single command.</summary>
 internal static class PbmVerb
 {
     public static Verb Build(GlobalOptions options)
@@ -31,12 +31,12 @@ internal static class PbmVerb
                 else await RunLinesAsync(at, cancel);
             })
         { words };
-        // Switches such as -j are the server's to know.
+        // Switches such as -j are parsed by the server.
         verb.TreatUnmatchedTokensAsErrors = false;
         return verb;
     }
 
-    // The words in their order, options that this program does not know among them, and without those that it does.
+    // Returns the arguments in order, including unknown options but not the global ones.
     private static List<string> WordsOf(ParseResult parsed, GlobalOptions options)
     {
         Option[] own = [options.Endpoint, options.Context, options.Output, options.Timeout];
@@ -54,7 +54,7 @@ internal static class PbmVerb
         await new PbmPrompt(session.Terminal, session.Api, keys).RunAsync(cancel);
     }
 
-    // As a shell does with a script: line by line, and not beyond one that fails.
+    // Runs standard input as a script, and stops at the first failed line.
     private static async Task RunLinesAsync(Session session, CancellationToken cancel)
     {
         var ops = new OpsLines(session.Api);

@@ -2,36 +2,36 @@ using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Primitives;
 
-/// <summary>What a script learns from the end of <c>dcron</c>. A contract: never renumbered.</summary>
+/// <summary>The exit codes of <c>dcron</c>. Scripts depend on them, so never renumber them.</summary>
 internal static class ExitCode
 {
-    /// <summary>The server answered, and refused.</summary>
+    /// <summary>The server rejected the request, or the operation failed.</summary>
     public const int Refused = 1;
 
-    /// <summary>The call, or a file it names, is wrong; nothing was sent, or nothing more.</summary>
+    /// <summary>The arguments or an input file are invalid. No further request was sent.</summary>
     public const int WrongCall = 2;
 
-    /// <summary>No Dcron answered, or not in time, or it has no scheduler just now.</summary>
+    /// <summary>The server is unreachable, timed out or has no active scheduler.</summary>
     public const int Unreachable = 3;
 
-    /// <summary>A fault in this program.</summary>
+    /// <summary>A bug in this program.</summary>
     public const int Fault = 70;
 
-    /// <summary>Stopped by Ctrl+C, as shells number it.</summary>
+    /// <summary>Interrupted by Ctrl+C. The number follows the shell convention.</summary>
     public const int Interrupted = 130;
 }
 
-/// <summary>An end other than success: one line for people, more lines where there is more than one thing to say, and the exit code.</summary>
+/// <summary>A command failure with a one-line message, optional detail lines and an exit code.</summary>
 internal sealed class Failure(int exitCode, string message, IReadOnlyList<string> details) : Exception(message)
 {
     public int ExitCode { get; } = exitCode;
 
     public IReadOnlyList<string> Details { get; } = details;
 
-    /// <summary>Of the server's answer; null: it gave none, or it was not that.</summary>
+    /// <summary>The HTTP status, or null if the failure did not come from a server response.</summary>
     public int? Status { get; init; }
 
-    /// <summary>Of a syntax error in a file.</summary>
+    /// <summary>The line number of a syntax error in a file.</summary>
     public int? Line { get; init; }
 
     public static Failure Refused(string message, IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
@@ -40,7 +40,7 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
 
     public static Failure Unreachable(string message) => new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
 
-    /// <summary>An error of the API client, with what a user of the command line can do about it.</summary>
+    /// <summary>Converts an API client error, adding advice for CLI users.</summary>
     public static Failure Of(DcronApiException e) => e.Error switch
     {
         ApiError.ConnectionFailed => Unreachable(e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)

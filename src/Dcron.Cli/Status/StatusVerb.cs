@@ -37,7 +37,7 @@ internal static class StatusVerb
         return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
     }
 
-    // What has been found so far is worth showing even if one more request fails.
+    // Reports a failed request as a warning, so that the findings so far are still shown.
     private static async Task<T?> TryAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
     {
         try
@@ -95,10 +95,10 @@ internal static class StatusVerb
 
     private sealed record Report(string Endpoint, List<CheckRow> Findings, ClusterResponse? Cluster, int? FiringAlerts)
     {
-        /// <summary>Held back by a concurrency limit. They have no node yet, so no node counts them as queued.</summary>
+        /// <summary>Executions waiting for a concurrency limit. They have no node yet, so no node counts them as queued.</summary>
         public int Waiting { get; init; }
 
-        /// <summary>Failures first.</summary>
+        /// <summary>The problems, with failures first.</summary>
         public List<CheckRow> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.Fail)];
 
         public string Status => Problems is [] ? "healthy" : Problems[0].Status == CheckRow.Fail ? Unhealthy : "degraded";

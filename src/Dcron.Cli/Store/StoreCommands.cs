@@ -7,10 +7,10 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Store;
 
-/// <summary>Only dcrond knows stores, and the node is stopped: so this one verb does not call the API but the program.</summary>
+/// <summary><c>dcron store</c>. It runs dcrond instead of calling the API, because the node is stopped and only dcrond can access stores.</summary>
 internal static class StoreCommands
 {
-    // Of dcrond.
+    // Exit codes of dcrond.
     private const int WrongCall = 64, WrongSettings = 78;
 
     public static Command Build(GlobalOptions options) => Noun.Of("store", "Manages the store of a stopped local node.", Copy(options));
@@ -42,7 +42,7 @@ internal static class StoreCommands
         { folder, files, settings, program };
     }
 
-    // In one folder, or in two beside each other as they are published; else the system looks in PATH.
+    // Search this directory, then the sibling directory of the published layout, then PATH.
     private static string Find()
     {
         var name = OperatingSystem.IsWindows() ? "dcrond.exe" : "dcrond";
@@ -54,7 +54,7 @@ internal static class StoreCommands
     {
         call.RedirectStandardOutput = call.RedirectStandardError = true;
         using var dcrond = Start(call);
-        // A copy bears that at any point, and none goes on unseen.
+        // A copy is safe to kill at any point, and must not continue unattended.
         await using var interrupted = cancel.Register(() => dcrond.Kill(entireProcessTree: true));
         var complaint = dcrond.StandardError.ReadToEndAsync(CancellationToken.None);
         while (await dcrond.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)

@@ -72,7 +72,7 @@ internal static class TokenCommands
         { name, consent.Option };
     }
 
-    // A secret does not belong into an address.
+    // Reduce a full token to its ID, so that the secret never appears in a URL.
     private static string NameOf(string given)
     {
         if (Token.TryParse(given, out var whole, out _)) return whole.Id;

@@ -25,7 +25,7 @@ internal static class TokenCreate
                     parsed.GetRequiredValue(name), parsed.GetRequiredValue(role),
                     LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a token for each value."), LifetimeOf(parsed.GetValue(lasts)), cancel);
                 var made = answer.Value;
-                // The token alone is the output, for TOKEN=$(dcron token create ...).
+                // Print only the token on standard output, for TOKEN=$(dcron token create ...).
                 session.Say(answer, made.Token ?? "", made.Token ?? "");
                 var end = made.ExpiresAt is { } at ? $"expires at {Instants.Text(at)}" : "never expires";
                 if (session.ForPeople) session.Terminal.Note($"Token '{made.Name}' {end}. Save it now: it cannot be shown again.");
