@@ -53,8 +53,10 @@ internal static class NodeDrains
         { name };
     }
 
-    private static string Left(NodeDrainedResponse answer) =>
-        answer.Empty ? "; no attempts remain"
-        : answer.Running is null ? "; the node is not responding"
-        : $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed attempts remain";
+    private static string Left(NodeDrainedResponse answer) => answer switch
+    {
+        { Empty: true } => "; no attempts remain",
+        { Running: null } => "; the node is not responding",
+        _ => $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed attempts remain",
+    };
 }

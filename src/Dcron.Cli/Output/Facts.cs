@@ -29,5 +29,9 @@ internal sealed class Facts
         }
     }
 
-    private static string Legible(string line) => line.Any(char.IsControl) ? new([.. line.Select(c => char.IsControl(c) ? ' ' : c)]) : line;
+    private static string Legible(string line)
+    {
+        if (!line.Any(char.IsControl)) return line;
+        return new string([.. line.Select(c => char.IsControl(c) ? ' ' : c)]);
+    }
 }

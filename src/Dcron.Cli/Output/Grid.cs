@@ -44,8 +44,11 @@ internal sealed class Grid(params string[] headings)
     }
 
     /// <summary>Prevents untrusted text from moving the terminal's cursor.</summary>
-    private static string Clean(string text) =>
-        text.Any(char.IsControl) ? new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]) : text;
+    private static string Clean(string text)
+    {
+        if (!text.Any(char.IsControl)) return text;
+        return new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
+    }
 
     private static void PrintTable(Terminal terminal, string[] shown, List<string[]> body, int[] widths)
     {

@@ -8,10 +8,12 @@ internal static class TextWidth
 {
     public static int Of(string text) => Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(Of);
 
-    private static int Of(Rune rune) =>
-        Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark or UnicodeCategory.Format ? 0
-        : IsWide(rune.Value) ? 2
-        : 1;
+    private static int Of(Rune rune)
+    {
+        var isZeroWidth = Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark or UnicodeCategory.Format;
+        if (isZeroWidth) return 0;
+        return IsWide(rune.Value) ? 2 : 1;
+    }
 
     // The Unicode blocks of Chinese, Japanese and Korean characters, and of emoji.
     private static bool IsWide(int value) => value is

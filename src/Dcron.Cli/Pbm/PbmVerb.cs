@@ -44,9 +44,13 @@ internal static class PbmVerb
         return [.. parsed.Tokens.SkipWhile(token => token.Type != TokenType.Command).Where(token => token.Type == TokenType.Argument && !taken.Contains(token)).Select(token => token.Value)];
     }
 
-    private static string Quoted(string word) =>
-        word.Length > 0 && word.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or ':' or '/' or '@' or '=' or ',') ? word
-        : $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+    private static string Quoted(string word)
+    {
+        var isPlain = word.Length > 0 && word.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or ':' or '/' or '@' or '=' or ',');
+        if (isPlain) return word;
+        var escaped = word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        return $"\"{escaped}\"";
+    }
 
     private static async Task PromptAsync(Session session, CancellationToken cancel)
     {

@@ -101,7 +101,12 @@ internal static class StatusVerb
         /// <summary>The problems, with failures first.</summary>
         public List<CheckRow> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderBy(one => one.Status != CheckRow.Fail)];
 
-        public string Status => Problems is [] ? "healthy" : Problems[0].Status == CheckRow.Fail ? Unhealthy : "degraded";
+        public string Status => Problems switch
+        {
+            [] => "healthy",
+            [{ Status: CheckRow.Fail }, ..] => Unhealthy,
+            _ => "degraded",
+        };
 
         public int NodesUp => Cluster?.Members.Count(node => node.Status == "up") ?? 0;
     }
