@@ -10,14 +10,10 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// Akka's transport for nodes with certificates and for those that take links; Akka creates it where <see cref="RemotingSetup"/> says so. Akka's own
-/// does not tell whose certificate a message came by, ends the node when a handshake fails, and shares its port with nothing. This one stands in its
-/// place, with the same addresses, settings and frames.
-/// </summary>
+/// <summary>Replaces Akka's TCP transport on nodes that have a certificate or accept links (see <see cref="RemotingSetup"/>), with the same addresses, settings and frames. Akka's own transport does not expose a message's peer certificate, stops the node when a handshake fails, and cannot share its port.</summary>
 internal sealed class SocketTransport : Transport
 {
-    /// <summary>Callers that have not shown a certificate yet. The oldest makes way, so that silent ones neither use up sockets nor keep nodes out.</summary>
+    /// <summary>Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can neither exhaust sockets nor lock nodes out.</summary>
     internal const int MaxCallers = 256;
 
     private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
@@ -48,7 +44,7 @@ internal sealed class SocketTransport : Transport
 
     public RefusalLog Refusals { get; }
 
-    /// <summary>Where others reach this node; known once it listens.</summary>
+    /// <summary>This node's advertised address. Set once it listens.</summary>
     public Address Address { get; private set; } = Address.AllSystems;
 
     public override bool IsResponsibleFor(Address remote) => true;
@@ -102,12 +98,12 @@ internal sealed class SocketTransport : Transport
             else if (peer is not null && !stop.IsCancellationRequested)
                 Refusals.Warn($"{who} did not complete the TLS handshake: it is not a Dcron node, has no certificate, or is stalled or shutting down");
 
-            // To Akka it is a closed port: it leaves the address alone for a moment, and tries again.
+            // Akka treats this like a closed port: it gates the address briefly and retries.
             throw new InvalidAssociationException($"Cannot connect to {remote}: {e.Message}");
         }
     }
 
-    // The port stays open whatever happens: to the others a closed one proves that this process is dead.
+    // Keep listening after any error: other nodes take a closed port as proof that this process is dead.
     private async Task AcceptAsync(TcpListener listener)
     {
         using var owned = listener;
@@ -138,7 +134,7 @@ internal sealed class SocketTransport : Transport
             from = (IPEndPoint)socket.RemoteEndPoint!;
             peer = new PeerSocket(socket, trust);
             if (peer.Tls is { } tls) await tls.AnswerAsync(patience.Token);
-            // Without a certificate, a caller is a stranger until it has said something.
+            // Without TLS, the connection stays pending until the peer sends its first bytes.
             if (peer.Tls is not null) Interlocked.CompareExchange(ref callers[place], null, socket);
             var opening = new byte[sizeof(uint)];
             await peer.Stream.ReadExactlyAsync(opening, patience.Token);
@@ -155,7 +151,7 @@ internal sealed class SocketTransport : Transport
         }
         catch (Exception e)
         {
-            // Who just hangs up is no news: the crash watch does, and so do load balancers.
+            // Clients that just disconnect are normal: the crash detector and load balancers do that.
             if (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
                 Log.Debug("A client at {0} did not complete the handshake: {1}", from, e.Message);
             else Refusals.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
@@ -164,13 +160,13 @@ internal sealed class SocketTransport : Transport
         }
     }
 
-    /// <param name="opening">What a caller has said first; null: this node has called.</param>
+    /// <param name="opening">The first bytes of an inbound connection. Null for an outbound one.</param>
     private RemotingConnection Open(PeerSocket peer, Address remote, byte[]? opening)
     {
         var admission = peer.Tls is { } tls ? new Admission(System, tls, Address, dialled: opening is null ? remote : null, Refusals) : null;
         var connection = new RemotingConnection(this, peer, admission, remote);
         connections[connection] = true;
-        // It may have been since its certificate was checked.
+        // The certificate may have been revoked since the handshake.
         connection.EndIfRevoked();
         _ = connection.RunAsync(opening).ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
         if (stop.IsCancellationRequested) _ = connection.CloseAsync();

@@ -8,10 +8,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>TLS over one socket, which its stream owns, with a certificate on both sides; knows whose the other one is.</summary>
+/// <summary>A mutual TLS session that identifies the peer by its certificate. Its stream owns the socket.</summary>
 internal sealed class TlsSession(Socket socket, NodeTrust trust)
 {
-    // Making one builds a chain, which a mere look at the port should not cost.
+    // Cached, because creating a context builds a certificate chain, which is too expensive for every port probe.
     private static readonly ConditionalWeakTable<NodeCredentials, SslStreamCertificateContext> Contexts = [];
 
     private X509Certificate2? certificate;
@@ -28,7 +28,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     private SslStreamCertificateContext Own => Contexts.GetValue(
         trust.Present, own => SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true));
 
-    /// <exception cref="AuthenticationException">Says why the peer is refused.</exception>
+    /// <exception cref="AuthenticationException">The peer is rejected. The message gives the reason.</exception>
     public Task DialAsync(string host, CancellationToken cancel) => ShakeHandsAsync(Stream.AuthenticateAsClientAsync(
         new SslClientAuthenticationOptions
         {
@@ -55,7 +55,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
 
     public bool Names(string host) => NodeCredentials.Names(certificate!, host);
 
-    // SslStream builds a chain of its own, which is not heeded. It must not fetch what a stranger's certificate points to.
+    // SslStream builds its own chain, whose result is ignored. It must not download URLs from an untrusted certificate.
     private static X509ChainPolicy Offline() =>
         new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
 

@@ -18,7 +18,7 @@ internal static class AnswerLimit
 {
     private const int MaxReasonLength = 200;
 
-    /// <summary>The answer that this recipient can receive; a <see cref="JobReply.Refused"/> where nothing useful fits.</summary>
+    /// <summary>Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if nothing useful fits.</summary>
     public static object For(IActorRef recipient, object answer, ILoggingAdapter log) => ForwardingRef.IsRemote(recipient) ? Fit(answer, log) : answer;
 
     public static object Fit(object answer, ILoggingAdapter log)
@@ -34,7 +34,7 @@ internal static class AnswerLimit
         return MessageSize.OfMessage(abridged) <= MessageSize.MaxBytes ? abridged : TooLarge;
     }
 
-    /// <summary>For a part of the feed that holds one job which is too large as it is.</summary>
+    /// <summary>Shrinks an update that holds a single oversized job.</summary>
     public static JobsUpdate Fit(JobsUpdate told, ILoggingAdapter log)
     {
         var room = MessageSize.MaxBytes - told.Unrecorded.Sum(MessageSize.Of);

@@ -1,9 +1,6 @@
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Tells the start of a whole cluster, at which jobs that run at reboot are due, from a takeover: there some process has lived under an
-/// earlier term. A little after the first node and the last partition are there, so are the other nodes of a cluster that has just started.
-/// </summary>
+/// <summary>Distinguishes the start of a whole cluster, which triggers <c>@reboot</c> jobs, from a failover, in which some process has seen an earlier term. It decides shortly after the first node and all partitions are up, so that the other nodes have time to join.</summary>
 internal sealed class ClusterStart
 {
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
@@ -12,15 +9,15 @@ internal sealed class ClusterStart
     private bool hasNode;
     private bool isSettled;
 
-    /// <summary>When to look; null: there is nothing to look for yet, or no longer.</summary>
+    /// <summary>When to decide. Null before the cluster has settled, and after the decision.</summary>
     public DateTimeOffset? Next { get; private set; }
 
-    /// <summary>A process has heard of this term, which is earlier than the present one; 0: of none.</summary>
+    /// <summary>Records an earlier term that a process has seen, or 0 if it has seen none.</summary>
     public void NoteTerm(long earlier) => isTakeover |= earlier > 0;
 
     public void NoteNode() => hasNode = true;
 
-    /// <summary>Something has come up.</summary>
+    /// <summary>Starts the settle timer once a node and all partitions are up.</summary>
     public void Settle(bool allPartitions, DateTimeOffset now)
     {
         if (isSettled || !hasNode || !allPartitions) return;
@@ -28,7 +25,7 @@ internal sealed class ClusterStart
         Next = now + SettleTime;
     }
 
-    /// <summary>True, once: the cluster has just started.</summary>
+    /// <summary>Returns true once, if the whole cluster has just started.</summary>
     /// <param name="awaitsJobs">The first-start crontab is still loading, and its <c>@reboot</c> jobs must not miss the start.</param>
     public bool TakeDue(DateTimeOffset now, bool awaitsJobs = false)
     {

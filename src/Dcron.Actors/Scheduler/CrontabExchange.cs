@@ -10,10 +10,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Takes one <see cref="CrontabReport"/> to all partitions and to the history, and merges their answers.</summary>
+/// <summary>Sends one <see cref="CrontabReport"/> to all partitions and to the history, and merges their answers.</summary>
 internal static class CrontabExchange
 {
-    /// <summary>For the partitions, and again for the history.</summary>
+    /// <summary>Applies separately to the partitions and to the history.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     public static async Task<CrontabOrders> RunAsync(NodeInfo node, CrontabReport report, IReadOnlyList<IActorRef> partitions, ICanTell history)
@@ -31,7 +31,7 @@ internal static class CrontabExchange
         return orders with { IsRecorded = recorded.IsCompletedSuccessfully };
     }
 
-    /// <summary>The report without anything that this node may not say.</summary>
+    /// <summary>Removes the parts of the report that the node is not authorized to send.</summary>
     public static CrontabReport Admit(CrontabReport report, string node) => report with
     {
         Declaration = report.Declaration is not { } declared ? null : declared with
@@ -68,7 +68,7 @@ internal static class CrontabExchange
 
     private static InactiveLine Admit(InactiveLine line) => line with { Cause = NodeProblems.Shorten(line.Cause) };
 
-    // The node counts its own revisions, which nobody can look up.
+    // Replace the node's local revision numbers, which cannot be looked up in the cluster.
     private static ImmutableArray<AttemptRecord> RecordsOf(CrontabReport report, CrontabsAnswered[] answers) =>
     [
         .. from record in report.Results.Records
@@ -84,9 +84,9 @@ internal sealed record CrontabsReported(NodeInfo Node, CrontabReport Report, int
 
 internal sealed record CrontabsAnswered(CrontabOrders Orders)
 {
-    /// <summary>Of the node's mirrors.</summary>
+    /// <summary>The revisions of the node's mirror jobs.</summary>
     public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
 
-    /// <summary>Other jobs that have the name of a line. Its output must not appear in their history.</summary>
+    /// <summary>Unrelated jobs with the same name as a line. The line's output must not appear in their history.</summary>
     public ImmutableHashSet<JobId> Foreign { get; init; } = [];
 }

@@ -4,32 +4,29 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Which jobs run after which, over all partitions. The scheduler alone sees all of them, so it refuses circles and tells the partitions
-/// who follows whom.
-/// </summary>
+/// <summary>The job dependency graph across all partitions. Only the scheduler sees all of it, so it rejects dependency cycles and informs the partitions of each job's dependents.</summary>
 internal sealed class DependencyState(NotedParents noted)
 {
     private readonly DependencyGraph graph = new();
     private readonly HashSet<int> toldBy = [];
     private object? toldAll;
 
-    /// <summary>Every partition has told of its jobs: what one has not told of yet could be part of a circle. What it has told stays true while it is down.</summary>
+    /// <summary>True once every partition has reported its jobs, which cycle detection requires. A report stays valid while its partition is down.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>For a partition that has come up; null: it has to wait, for not all is known.</summary>
+    /// <summary>The full graph, for a partition that has started. Null while it is unknown, and the partition must wait.</summary>
     public DependentsKnown? All => noted.IsKnown ? new DependentsKnown(graph.Followers) : null;
 
     public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents => graph.Parents;
 
-    /// <summary>A new term begins with what the journal has.</summary>
+    /// <summary>Initializes the graph from the journal at the start of a term.</summary>
     public void TakeOver()
     {
         foreach (var job in noted.All ?? []) graph.Settle(job.Job, 0, job.Parents);
         if (noted.IsKnown) toldAll = graph.Followers;
     }
 
-    /// <summary>True, once: with this partition everything is known.</summary>
+    /// <summary>Returns true once, when this partition completes the graph.</summary>
     public bool Take(PartitionUp up, int partitions)
     {
         toldBy.Add(up.Index);
@@ -40,14 +37,14 @@ internal sealed class DependencyState(NotedParents noted)
 
     public void Take(ParentsSaved saved) => graph.Settle(saved.Job, saved.Reservation, saved.Parents);
 
-    /// <summary>Null: it may run after these.</summary>
+    /// <summary>Returns a refusal if the job may not depend on these parents, otherwise null.</summary>
     public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => graph.Refuse(job, parents);
 
-    /// <summary>The job is about to be saved as running after these.</summary>
-    /// <returns>To be named in the <see cref="ParentsSaved"/> that follows.</returns>
+    /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
+    /// <returns>The reservation number for the <see cref="ParentsSaved"/> that follows.</returns>
     public long Reserve(JobId job, ImmutableArray<JobId> parents) => graph.Reserve(job, parents);
 
-    /// <summary>What all partitions are to hear, and have not; null: nothing.</summary>
+    /// <summary>The changes that the partitions have not received yet. Null if there are none.</summary>
     public DependentsKnown? TakeNews()
     {
         if (!noted.IsKnown || ReferenceEquals(toldAll, graph.Followers)) return null;

@@ -4,10 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>What becomes of the drained nodes when somebody takes one out of work or gives it back. Pure.</summary>
+/// <summary>Pure rules for draining and undraining nodes.</summary>
 internal static class DrainRules
 {
-    /// <param name="Next">To be recorded before the answer; null: nothing changes.</param>
+    /// <param name="Next">The state to persist before answering. Null if nothing changes.</param>
     public readonly record struct Decision(DrainAnswer Answer, Drains? Next);
 
     public static Decision Decide(Drains known, DrainNode asked, DateTimeOffset now)

@@ -12,11 +12,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The scheduler's end of the line to one executor process; a child of the scheduler, one per member or linked executor. Says hello
-/// until the executor answers with its ledger, then carries orders in numbered batches, each repeated until taken, and spreads reports to
-/// the partitions. Keeps nothing that the ledger does not tell again: it starts over with a hello whenever the line may have been broken.
-/// </summary>
+/// <summary>The scheduler's connection to one executor process, member or linked. It sends a hello until the executor answers with its ledger. It then sends orders in numbered batches, each repeated until acknowledged, and distributes reports to the partitions. All of its state can be rebuilt from the ledger, so it restarts the handshake whenever the connection may have broken.</summary>
 internal sealed class ExecutorLink : UntypedActor
 {
     /// <summary>The term of the link between a node's local planner and its local executor. A scheduler's terms begin at 1.</summary>
@@ -61,10 +57,10 @@ internal sealed class ExecutorLink : UntypedActor
         switch (message)
         {
             case SendOrders m when m.Session == session: Enqueue(m.Orders); break;
-            case SendOrders: break; // of an earlier session
+            case SendOrders: break; // from an earlier session
             case Exchanged m: executor.Tell(m.Orders, Self); break;
             case Pump: SendWaiting(); break;
-            case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // by the hub of an earlier session
+            case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // via the gateway of an earlier session
             case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term: SayHello(); break;
             case OrdersTaken m when m.From == node.Incarnation && m.Term == term: Taken(m.Number); break;
             case ReportBatch m when m.From == node.Incarnation && m.Term == term: SpreadReports(m.Reports); break;
@@ -75,11 +71,11 @@ internal sealed class ExecutorLink : UntypedActor
             case LinkReachable m: ReachabilityChanged(m.Reachable); break;
             case LinkRouted m: Route(m.Hub); break;
             case LinkEnded m: End(m.Gone); break;
-            case PartitionUp when isLinked && !up: break; // it gets the ledger that is on its way
+            case PartitionUp when isLinked && !up: break; // the partition will get the ledger that is already requested
             case PartitionUp: SayHello(); break;
             case Wake: RepeatUnanswered(); break;
             case ReportBatch m: NoteMisaddressed(m); break;
-            case ExecutorMessage: break; // of another term or incarnation
+            case ExecutorMessage: break; // from another term or incarnation
             default: Unhandled(message); break;
         }
     }
@@ -91,7 +87,7 @@ internal sealed class ExecutorLink : UntypedActor
         waiting.Clear();
         inFlight.Clear();
         ledger.Clear();
-        // Greater than any before, also should this link have been started again.
+        // Based on the clock, so that the session number increases even if this actor restarts.
         session = Math.Max(session + 1, clock.Now().UtcTicks);
         RepeatHello();
     }
@@ -140,7 +136,7 @@ internal sealed class ExecutorLink : UntypedActor
     private void Enqueue(ImmutableArray<Order> orders)
     {
         if (!up) return;
-        // Whatever else the mailbox holds goes with the same batch.
+        // Send through the mailbox, so that orders already queued there join the same batch.
         if (waiting.Count == 0) Self.Tell(Pump.Instance);
         foreach (var order in orders) waiting.Enqueue(isLinked || isRemote ? Deliverable(order) : (order, 0));
     }
@@ -214,7 +210,7 @@ internal sealed class ExecutorLink : UntypedActor
             .PipeTo(Self, success: orders => new Exchanged(orders), failure: _ => rejected);
     }
 
-    // What is of an earlier term only is told again after the hello.
+    // A batch from this process for an earlier term needs no warning: it is resent after the handshake.
     private void NoteMisaddressed(ReportBatch batch)
     {
         if (batch.From == node.Incarnation) return;
@@ -238,7 +234,7 @@ internal sealed class ExecutorLink : UntypedActor
         ReachabilityChanged(hub is not null);
     }
 
-    // From here, so that no partition hears of its ledger afterwards.
+    // The link sends these itself, so that no partition receives its ledger afterwards.
     private void End(NodeGone? gone)
     {
         TellPartitions(new NodeUnavailable(node.Incarnation, Removed: true));

@@ -7,7 +7,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Members with role executor: their links while they are members, and for one warrant longer the fact that they may still act.</summary>
+/// <summary>Tracks the links of member executors. A removed member is kept for one more lease period, in which it may still start work.</summary>
 internal sealed class ExecutorMembers
 {
     private readonly Dictionary<Incarnation, IActorRef> links = [];
@@ -20,7 +20,7 @@ internal sealed class ExecutorMembers
 
     public void Add(Member member, IActorRef link) => links[ClusterMembers.ProcessOf(member)] = link;
 
-    /// <param name="warrantEnds">When its last warrant has run out.</param>
+    /// <param name="warrantEnds">When its last execution lease expires.</param>
     public void Remove(Member member, DateTimeOffset warrantEnds)
     {
         var incarnation = ClusterMembers.ProcessOf(member);
@@ -28,7 +28,7 @@ internal sealed class ExecutorMembers
         leftUntil[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : warrantEnds;
     }
 
-    /// <summary>It is dead for certain: there is no warrant to wait for. One that is a member still is gone when it is none.</summary>
+    /// <summary>Records a certain death, which needs no wait for the lease. A process that is still a member counts as gone once it is removed.</summary>
     public void Died(NodeDied died)
     {
         dead[died.Node] = died.StoppedBy;
@@ -37,8 +37,8 @@ internal sealed class ExecutorMembers
 
     public DateTimeOffset? NextGone => leftUntil.Count == 0 ? null : leftUntil.Values.Min();
 
-    /// <summary>Takes out those whose last warrant has run out.</summary>
-    /// <param name="list">Of scheduler nodes; null: the cluster keeps none.</param>
+    /// <summary>Removes and returns the former members whose last lease has expired.</summary>
+    /// <param name="list">The membership table. Null if the cluster has none.</param>
     public IReadOnlyList<NodeGone> TakeGone(DateTimeOffset now, MemberList? list)
     {
         var gone = leftUntil.Where(x => x.Value <= now).Select(x => x.Key).ToList();
@@ -46,6 +46,6 @@ internal sealed class ExecutorMembers
         return [.. gone.Select(g => list?.TakingOut(g) is { Free: false } && !dead.ContainsKey(g) ? NodeGone.WithoutWord(g) : new NodeGone(g, dead.GetValueOrDefault(g)))];
     }
 
-    /// <summary>Those that may still start armed work.</summary>
+    /// <summary>Processes that may still start armed attempts.</summary>
     public ImmutableHashSet<Incarnation> MayAct(DateTimeOffset now) => [.. links.Keys, .. leftUntil.Where(x => x.Value > now).Select(x => x.Key)];
 }

@@ -20,7 +20,7 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
 
     public bool Accepts(object message) => Recipients(message).Any();
 
-    /// <summary>To every feature that accepts it. False: there is none.</summary>
+    /// <summary>Forwards the message to every feature that accepts it. Returns false if none does.</summary>
     public bool Forward(object message)
     {
         var recipients = Recipients(message).ToList();

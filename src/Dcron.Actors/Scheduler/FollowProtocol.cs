@@ -3,19 +3,19 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 
-// Spoken between the singleton and its partitions about jobs that run after others; never crosses a node, so no serializer knows it.
+// Messages about job dependencies between the scheduler and its partitions. They never leave the node, so they have no serializer.
 
-/// <summary>Scheduler to partitions: which jobs run after which. A partition takes no round before it has heard it.</summary>
-/// <param name="Changed">The parents for which it is another than before; null: whichever.</param>
+/// <summary>Scheduler to partitions: each job's dependents. A partition starts no round before it has received this.</summary>
+/// <param name="Changed">The parents whose dependents have changed. Null if any may have.</param>
 internal sealed record DependentsKnown(ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers, ImmutableHashSet<JobId>? Changed = null);
 
-/// <summary>Partition to scheduler: the job is saved as having these parents.</summary>
-/// <param name="Reservation">Of the command that this answers; 0: of none.</param>
+/// <summary>Partition to scheduler: the job was saved with these parents.</summary>
+/// <param name="Reservation">The reservation of the command that this answers, or 0 if there is none.</param>
 internal sealed record ParentsSaved(JobId Job, long Reservation, ImmutableArray<JobId> Parents);
 
-/// <summary>Partition of a parent, by way of the scheduler, to that of a follower: executions have ended. Told again until <see cref="EndsHeard"/> answers.</summary>
-/// <param name="Ends">All that this follower has not confirmed, oldest first.</param>
+/// <summary>Results of a parent job, sent through the scheduler to a dependent job's partition. Resent until answered by <see cref="EndsHeard"/>.</summary>
+/// <param name="Ends">All results that the dependent job has not acknowledged, oldest first.</param>
 internal sealed record ParentEnds(JobId Follower, JobId Parent, long Epoch, ImmutableArray<UndeliveredEnd> Ends);
 
-/// <summary>The answer: the follower durably knows of all ends through this number, or is gone.</summary>
+/// <summary>The dependent job has persisted all results up to this number, or no longer exists.</summary>
 internal sealed record EndsHeard(JobId Parent, JobId Follower, long Epoch, long Number);

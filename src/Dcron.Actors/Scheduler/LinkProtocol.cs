@@ -10,23 +10,20 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 
-// Spoken within one scheduler, between the singleton, its partitions and its links; never crosses a node, so no serializer knows it.
+// Messages between the scheduler, its partitions and its links. They never leave the node, so they have no serializer.
 
-/// <summary>Scheduler to link: the member's process, and whether gossip can reach it.</summary>
+/// <summary>Scheduler to link: whether the member is reachable according to gossip.</summary>
 internal sealed record LinkReachable(bool Reachable);
 
-/// <summary>Scheduler to link: its linked executor is taken out.</summary>
-/// <param name="Gone">For the partitions; null: it may still have a warrant.</param>
+/// <summary>Scheduler to link: its linked executor was removed.</summary>
+/// <param name="Gone">The message to forward to the partitions. Null if the executor may still hold a lease.</param>
 internal sealed record LinkEnded(NodeGone? Gone);
 
-/// <summary>
-/// Partition to link: orders for its executor. Dropped while the link is not up, and where they were decided before the partition had seen
-/// the ledger of this session: so every ledger holds all that was sent before it, and settles the rest.
-/// </summary>
+/// <summary>Partition to link: orders for its executor. They are dropped if the link is down or if they predate this session's ledger. Each ledger therefore reflects all orders sent before it, and reconciliation covers the rest.</summary>
 internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
 
-/// <summary>Link to partitions: the executor answered with its ledger; it can take work. Entries are those of the partition's jobs.</summary>
-/// <param name="Predecessors">Earlier processes of the node: what is planned there and not among the entries they never started.</param>
+/// <summary>Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries of its own jobs.</summary>
+/// <param name="Predecessors">Earlier processes of the node. An attempt planned on one of them never started unless it is among the entries.</param>
 internal sealed record NodeReady(
     NodeInfo Node, IActorRef Link, ImmutableArray<LedgerEntry> Entries, long PreviousTerm, long Session, ImmutableArray<Incarnation> Predecessors)
 {
@@ -37,67 +34,67 @@ internal sealed record NodeReady(
     public bool WatchesCrontabs { get; init; }
 }
 
-/// <summary>To partitions: plan nothing more there; what is armed stays armed.</summary>
-/// <param name="Removed">It is no member any more; else it does not answer.</param>
+/// <summary>To partitions: plan nothing more on this process. Armed attempts stay armed.</summary>
+/// <param name="Removed">True if it is no longer a member, false if it is only unreachable.</param>
 internal sealed record NodeUnavailable(Incarnation On, bool Removed = false);
 
-/// <summary>To partitions: the node is about to leave; what is armed there moves to others.</summary>
+/// <summary>To partitions: the node is about to leave, so its armed attempts move to other nodes.</summary>
 internal sealed record NodeLeaving(Incarnation On);
 
-/// <summary>To partitions: the node is gone and its last warrant has run out; nothing armed there can start any more.</summary>
-/// <param name="StoppedBy">By its own clock: it started nothing after. Null: not known, up to now.</param>
+/// <summary>To partitions: the node is gone and its last lease has expired, so its armed attempts can no longer start.</summary>
+/// <param name="StoppedBy">The node started nothing after this time, by its own clock. If null, it may have started attempts until now.</param>
 internal sealed record NodeGone(Incarnation On, DateTimeOffset? StoppedBy = null)
 {
-    /// <summary>It may still start what it has, whenever that is due: only it can say what it did.</summary>
+    /// <summary>For a node that may still start its armed attempts whenever they are due. Only that node can report what it ran.</summary>
     public static NodeGone WithoutWord(Incarnation on) => new(on, DateTimeOffset.MaxValue);
 }
 
 /// <summary>To partitions: these executors are members; any other that an open attempt names is gone.</summary>
 internal sealed record NodesKnown(ImmutableHashSet<Incarnation> Members)
 {
-    /// <summary>Says of which of those the work can run elsewhere; null: of all.</summary>
+    /// <summary>The membership table, which determines whose attempts may run elsewhere. If null, all may.</summary>
     public MemberList? List { get; init; }
 }
 
-/// <summary>To a partition that has come up: these executors belong, and are being asked for their ledgers.</summary>
+/// <summary>To a partition that has started: the cluster's executors, whose ledgers have been requested.</summary>
 internal sealed record NodesAwaited(ImmutableHashSet<Incarnation> Processes);
 
-/// <summary>Link to partition: what an executor reports of its jobs.</summary>
+/// <summary>Link to partition: an executor's reports about the partition's jobs.</summary>
 internal sealed record NodeReports(Incarnation On, ImmutableArray<Report> Reports);
 
-/// <summary>Scheduler to partitions, once per cluster start: jobs that run at reboot are due.</summary>
+/// <summary>Scheduler to partitions, once per cluster start: <c>@reboot</c> jobs are due.</summary>
 internal sealed record ClusterStarted;
 
-/// <summary>Partition to scheduler: recovered, fenced, and in need of the nodes.</summary>
+/// <summary>Partition to scheduler: it has recovered, fenced its journal, and needs the executors' state.</summary>
 internal sealed record PartitionUp(int Index)
 {
-    /// <summary>Of each of its jobs that runs after others.</summary>
+    /// <summary>The parents of each of its dependent jobs.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents { get; init; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 }
 
-/// <summary>Partition to scheduler: a write failed, or it was stopped; it starts again from the journal as soon as that answers.</summary>
+/// <summary>Partition to scheduler: it has stopped, possibly after a failed write. It recovers as soon as the journal is available.</summary>
 internal sealed record PartitionDown(int Index);
 
-/// <summary>Client's command within the scheduler.</summary>
-/// <param name="Reservation">To be named in the <see cref="ParentsSaved"/> that follows; 0: none has to follow.</param>
+/// <summary>A client's command, routed from the scheduler to a partition.</summary>
+/// <param name="Reservation">The number for the <see cref="ParentsSaved"/> that must follow, or 0 if none is required.</param>
 internal sealed record Asked(JobCommand Command, IActorRef Asker, long Reservation = 0);
 
-/// <summary>Keeper of the pauses to partitions: these rules hold. Answered by <see cref="PausesFollowed"/> when every job follows them and no revocation is left unanswered.</summary>
+/// <summary>Pause actor to partitions: the current rules. Answered by <see cref="PausesFollowed"/> once they apply to every job and no revocation is pending.</summary>
 internal sealed record FollowPauses(PauseRules Rules, IActorRef Asker);
 
-/// <summary>Partition to the keeper of the pauses.</summary>
-/// <param name="Unreached">Nodes that did not confirm in time that they will not start what was revoked.</param>
+/// <summary>Partition to the pause actor.</summary>
+/// <param name="Unreached">Nodes that did not confirm the revocations in time.</param>
 internal sealed record PausesFollowed(int Index, long Version, IReadOnlyList<string> Unreached);
 
-/// <summary>Partition to scheduler: it has jobs that go to the less busy nodes, and needs <see cref="NodeLoads"/>.</summary>
+/// <summary>Partition to scheduler: it has jobs that are placed by load, and needs <see cref="NodeLoads"/>.</summary>
 internal sealed record LoadsWanted;
 
-/// <summary>Scheduler to partitions, every other second where they are wanted: how busy the nodes are.</summary>
+/// <summary>Scheduler to partitions: the load of each node. Sent every two seconds once requested.</summary>
 internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 
-/// <summary>Partition to scheduler, where there are limits: how jobs stand that have changed.</summary>
-/// <param name="Began">The partition has come up, with this entry of its journal: these are all. Null: it did so before.</param>
-/// <param name="HeardGrant">It has acted on every grant up to this one.</param>
+/// <summary>Partition to scheduler: the slot usage of changed jobs. Sent only if there are concurrency limits.</summary>
+/// <param name="Began">For a full report, the journal sequence number at which the partition started. Null for an incremental one.</param>
+/// <param name="HeardGrant">The last grant that the partition has applied.</param>
 internal sealed record SlotsNoted(int Index, long? Began, long HeardGrant, ImmutableArray<JobSlots> Jobs)
 {
     /// <summary>The limits by which the partition counted, compared by reference.</summary>
@@ -107,10 +104,10 @@ internal sealed record SlotsNoted(int Index, long? Began, long HeardGrant, Immut
 /// <summary>After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsNoted"/> for all of its jobs.</summary>
 internal sealed record LimitsChanged(SlotLimits Limits);
 
-/// <summary>Scheduler to partition: these have a slot now. Answered by <see cref="SlotsNoted"/>.</summary>
-/// <param name="Began">What the partition told last of that. If it has come up anew since, others may have got these slots.</param>
-/// <param name="Number">Of the last of these grants.</param>
+/// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by <see cref="SlotsNoted"/>.</summary>
+/// <param name="Began">The start that the partition last reported. If it has restarted since, the slots may have gone to other attempts.</param>
+/// <param name="Number">The number of the last of these grants.</param>
 internal sealed record SlotsGranted(long Began, long Number, ImmutableArray<AttemptId> Attempts);
 
-/// <summary>Partition to scheduler, with each beat: what it has in the journal.</summary>
+/// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
 internal sealed record JournalNoted(int Index, JournalView Journal);

@@ -2,7 +2,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>One page of jobs, out of the pages that all partitions give: each gives its first ones, and the first of all of them are the page.</summary>
+/// <summary>Merges the job pages of all partitions into one page.</summary>
 internal static class ListedJobs
 {
     public static JobsListed Merge(IReadOnlyList<JobsListed> parts, ListJobs query)
@@ -13,7 +13,7 @@ internal static class ListedJobs
         return new JobsListed([.. all.Take(query.Limit)], more && all.Count > 0);
     }
 
-    // A partition may stop before the limit, and then speaks only for the names up to its last one.
+    // A partition may stop before the limit, so the merged page must end at that partition's last name.
     private static JobsListed MergeDeleted(IReadOnlyList<JobsListed> parts, int limit)
     {
         var through = parts.Where(p => p.More).Select(p => (JobId?)p.Deleted[^1].Name).Min();

@@ -3,10 +3,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Which jobs run after which, as the scheduler's own journal has it: all that do, and perhaps some that do no longer. It is noted there
-/// before a partition saves it, so that the next scheduler knows all followers before each partition has recovered.
-/// </summary>
+/// <summary>The job dependencies in the scheduler's own journal, possibly including obsolete ones. Each is recorded before a partition saves it, so that the next scheduler knows all dependent jobs before the partitions have recovered.</summary>
 internal sealed class NotedParents
 {
     private const int SaveAfterNotes = 1000;
@@ -14,14 +11,14 @@ internal sealed class NotedParents
     private HashSet<(JobId Follower, JobId Parent)>? noted;
     private int notesSinceSave;
 
-    /// <summary>False: the journal has never had all.</summary>
+    /// <summary>False if the journal has never held the complete set.</summary>
     public bool IsKnown => noted is not null;
 
-    /// <summary>For the snapshot; null: not known.</summary>
+    /// <summary>All dependencies, for the snapshot. Null if unknown.</summary>
     public ImmutableArray<ParentsNoted>? All =>
         noted is null ? null : [.. noted.GroupBy(n => n.Follower, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
 
-    /// <summary>There have been so many notes that a snapshot is worth its while.</summary>
+    /// <summary>Whether enough entries have accumulated to justify a snapshot.</summary>
     public bool IsSaveDue => noted is not null && notesSinceSave >= Math.Max(SaveAfterNotes, noted.Count / 10);
 
     public bool Has(JobId job, ImmutableArray<JobId> parents) => noted is not null && parents.All(parent => noted.Contains((job, parent)));
@@ -39,8 +36,8 @@ internal sealed class NotedParents
         notesSinceSave++;
     }
 
-    /// <summary>Before a snapshot: forgets what is no longer so. When it is so again, it is noted again.</summary>
-    /// <param name="present">Of all jobs.</param>
+    /// <summary>Drops obsolete dependencies before a snapshot. One that returns is recorded again.</summary>
+    /// <param name="present">The current parents of all jobs.</param>
     public void KeepOnly(IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> present)
     {
         var now = present.SelectMany(job => job.Value.Select(parent => (job.Key, parent))).ToHashSet();

@@ -11,10 +11,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 
-/// <summary>
-/// Keeps the calendars of the cluster. Takes one change at a time: records it, tells it to every partition until each has recorded it too,
-/// and then answers. Planning does not need it: should it die, partitions go on with the calendars that they have recorded.
-/// </summary>
+/// <summary>Stores the cluster's calendars. It handles one change at a time: it persists the change, sends it until every partition has persisted it too, and then replies. Planning does not depend on this actor, because partitions use their own copies.</summary>
 internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock, FormatGate? formats)
     : ClusterStateActor("calendars", term, clock)
 {
@@ -90,7 +87,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         }
         else
         {
-            // What changes nothing may be the repetition of a change that not every partition has recorded.
+            // A no-op may be a retry of a change that some partitions have not recorded yet.
             AnswerWhenRecorded(decision.Change);
         }
     }
@@ -110,7 +107,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
 
     private void OnFormatDecided(FormatDecided decided)
     {
-        // After a restart, the change that asked is no longer in progress.
+        // After an actor restart, the requesting change is no longer in progress.
         if (!decided.Asker.Equals(asker)) return;
         if (decided.Refusal is { } refusal) Answer(new CalendarReply.Refused(refusal));
         else Record(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
@@ -146,7 +143,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         deletion = null;
         if (asked.Refusal is { } refusal)
         {
-            // Told again, partitions let jobs name the calendar again.
+            // Resending the catalogue lets jobs use the calendar again.
             TellAll();
             Answer(new CalendarReply.Refused(refusal));
         }
@@ -175,7 +172,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         foreach (var partition in recorded.TakeDue(now))
         {
             partitions[partition].Tell(told);
-            // With that its jobs may name every calendar there is, also the one that is about to go.
+            // The update unblocks every calendar in that partition, so the deletion check must be repeated.
             deletion?.AskAgain(partition);
         }
 

@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 
-/// <summary>A calendar that goes unless a job names it: which partitions have yet to say so, and what the others have said.</summary>
+/// <summary>A pending calendar deletion. Collects from each partition the jobs that still use the calendar.</summary>
 internal sealed class CalendarDeletion
 {
     private readonly Acknowledgements asked;
@@ -19,15 +19,15 @@ internal sealed class CalendarDeletion
 
     public CalendarId Calendar { get; }
 
-    /// <summary>When a partition is to be asked again; null: all have answered.</summary>
+    /// <summary>When to ask a partition again. Null once all have answered.</summary>
     public DateTimeOffset? Next => asked.Next;
 
-    /// <summary>Why the calendar stays, once every partition has answered; null: no job names it.</summary>
+    /// <summary>Why the calendar cannot be deleted, or null if no job uses it. Valid once every partition has answered.</summary>
     public string? Refusal => CalendarRules.WhyNotDelete(Calendar, answers.Values.Sum(a => a.Count), answers.Values.SelectMany(a => a.First));
 
     public IReadOnlyList<int> TakeDue(DateTimeOffset now) => asked.TakeDue(now);
 
-    /// <summary>Jobs there may name the calendar again, so what it has answered counts no more.</summary>
+    /// <summary>Invalidates a partition's answer, because its jobs may use the calendar again.</summary>
     public void AskAgain(int partition) => asked.AskAgain(partition);
 
     public void Note(CalendarUsers answer)

@@ -7,10 +7,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>How a partition and the keeper of alerts cut what they hold into pages.</summary>
+/// <summary>Splits the state of a partition or of the alerts actor into backup pages.</summary>
 internal static class BackupPages
 {
-    // All jobs of a page are restored at once, and fit among the thousand messages that are kept for the next scheduler.
+    // A page's jobs are restored at once, and must fit in the buffer of 1,000 messages kept for the next scheduler.
     private const int MaxJobs = 500;
 
     private const int MaxUnderWay = 2000;

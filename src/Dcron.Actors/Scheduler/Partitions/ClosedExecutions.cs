@@ -7,39 +7,34 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Executions that have ended, each with all its attempts: until the history has recorded them, nobody else knows them whole. One that had a
-/// single attempt is recorded whole or not at all, and is kept for a minute. Of one that had several a part may be recorded long before the
-/// rest: it is kept until the history has been seen to have all of it.
-/// Made anew in recovery from the snapshot and the events after it. Holds a bounded number, the latest.
-/// </summary>
+/// <summary>A bounded cache of the latest ended executions with all their attempts, which are complete only here until the history has recorded them. An execution with one attempt is recorded atomically, and is kept for a minute. One with several may be recorded in parts, and is kept until the history is confirmed to have all of it. Rebuilt during recovery from the snapshot and later events.</summary>
 internal sealed class ClosedExecutions
 {
     public const int Max = 2000;
 
-    /// <summary>The history is asked about so many at once, and about the next ones a second later.</summary>
+    /// <summary>Maximum number of history checks per second.</summary>
     public const int MaxAsked = 10;
 
-    // By then nearly every record has arrived.
+    // Nearly every record reaches the history within this time.
     private static readonly TimeSpan AskAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenAsks = TimeSpan.FromSeconds(1);
 
-    // What the history does not have by now it will never have.
+    // A record that is still missing after this time will never arrive.
     private static readonly TimeSpan Longest = TimeSpan.FromDays(1);
 
     private readonly Dictionary<ExecutionId, EndedExecution> executions = [];
     private readonly Queue<ExecutionId> oldest = new();
     private readonly Dictionary<ExecutionId, DateTimeOffset> unrecorded = [];
 
-    // Thousands of these come for each question, so they are only searched, and made executions when they are found.
+    // Fast-path results far outnumber queries, so they are converted to executions only when a query matches them.
     private Queue<SteadyEnd> steady = new();
     private DateTimeOffset nextAsk = DateTimeOffset.MinValue;
 
-    /// <summary>Those of which the history may have only a part.</summary>
+    /// <summary>Executions whose history record may be incomplete.</summary>
     public IReadOnlyCollection<ExecutionId> Unrecorded => unrecorded.Keys;
 
-    /// <summary>When the history is to be asked whether it has all of one; null: there is none.</summary>
+    /// <summary>When the next history check is due. Null if none is pending.</summary>
     public DateTimeOffset? Next => unrecorded.Count == 0 ? null : Instants.Later(unrecorded.Values.Min(), nextAsk);
 
     /// <param name="before">The job before the event.</param>
@@ -67,7 +62,7 @@ internal sealed class ClosedExecutions
         for (var left = oldest.Count; oldest.Count > Max; left--)
         {
             var id = oldest.Dequeue();
-            // What is still needed outlasts what is not.
+            // Evict fully recorded executions before unrecorded ones.
             if (left > 0 && unrecorded.ContainsKey(id) && unrecorded.Count < Max) oldest.Enqueue(id);
             else Remove(id);
         }
@@ -86,10 +81,9 @@ internal sealed class ClosedExecutions
     public IEnumerable<OpenExecution> Of(JobId job, DateTimeOffset now) =>
         executions.Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now)).Concat(Steady(now, end => end.Job == job)).Select(c => c.Execution);
 
-    /// <summary>What a snapshot has to keep.</summary>
     public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) => [.. Steady(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
 
-    /// <summary>Executions of which it is time to ask the history what it has.</summary>
+    /// <summary>Returns the executions that are due for a history check.</summary>
     public IReadOnlyList<ExecutionId> TakeAsks(DateTimeOffset now)
     {
         if (Next is not { } next || next > now) return [];
@@ -99,8 +93,8 @@ internal sealed class ClosedExecutions
         return due;
     }
 
-    /// <summary>The history has this of the execution's due time.</summary>
-    /// <returns>Whether nothing of it is missing any more.</returns>
+    /// <summary>Compares the history's records with the execution.</summary>
+    /// <returns>True if the execution is no longer tracked as unrecorded.</returns>
     public bool Take(ExecutionId id, RecordedRange recorded, DateTimeOffset now)
     {
         if (!unrecorded.ContainsKey(id) || !executions.TryGetValue(id, out var closed)) return false;
@@ -115,7 +109,7 @@ internal sealed class ClosedExecutions
     private bool IsKept(EndedExecution closed, DateTimeOffset now) =>
         now - closed.At <= ExecutionFacts.RecordUnderWay || unrecorded.ContainsKey(closed.Execution.Id);
 
-    // What is deleted from the history must not come back from here.
+    // Executions that were deleted from the history must not reappear from this cache.
     private void Forget(JobId job)
     {
         foreach (var id in executions.Keys.Where(id => id.Job == job).ToList()) Remove(id);
@@ -132,7 +126,7 @@ internal sealed class ClosedExecutions
         open.Attempts is [{ Phase: AttemptPhase.Ended, Result: not null } only]
         && PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, only.StartAt) is null;
 
-    // The history is told of the attempts that have a result, and of those that were not to start where the execution was cancelled.
+    // Matches what the history receives: attempts with a result and, for a cancelled execution, also those that never started.
     private static OpenExecution WithEnds(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) => open with
     {
         Attempts =

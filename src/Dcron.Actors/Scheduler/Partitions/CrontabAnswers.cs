@@ -15,7 +15,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
 
     private const int MaxProblems = 20;
 
-    /// <param name="holders">The nodes that hold back the storage format.</param>
+    /// <param name="holders">The nodes that block the storage format upgrade.</param>
     public static CrontabsAnswered Rejection(CrontabReport report, IReadOnlyList<string>? holders = null) => new(Empty(report) with
     {
         IsRejected = true,
@@ -67,13 +67,13 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
         return $"{PlaceOf(duplicate.Line)}: duplicate of the job {duplicate.Of}, {effect}. Delete that job, or remove the line";
     }
 
-    // A machine under maintenance still needs what it starts at boot.
+    // A drain does not pause @reboot lines, which a machine under maintenance still needs.
     private LinePause? PauseOf(JobState job) => job.Pause is { } pause ? new(job.Name, pause)
         : partition.Nodes.IsDrained(node.Node.Incarnation) && job.Definition.Schedule is not ClusterStartSchedule
             ? new(job.Name, new(now, DrainReason))
         : null;
 
-    // Only the node can pass them on to a renamed line, because the old and the new job may be in different partitions.
+    // Only the node can carry a pause over to a renamed line, because the old and the new job may be in different partitions.
     private IEnumerable<LinePause> PausesOfOnceLines() =>
         from id in partition.Crontabs.JobsOf(node.Node.Name).Union(node.Own.Keys)
         let job = partition.Jobs.Find(id)

@@ -9,10 +9,7 @@ using LineKey = (string Schedule, string Command);
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// What the connected nodes have declared to a partition about their crontabs, and indexes of the jobs that it concerns. Not durable: the
-/// jobs are, and the nodes declare again in each session.
-/// </summary>
+/// <summary>The crontab lines that connected nodes have declared to a partition, with indexes of the affected jobs. Not durable, because the jobs are, and nodes declare their lines again in each session.</summary>
 internal sealed class CrontabTable(JobTable jobs)
 {
     private readonly Dictionary<string, WatchingNode> nodes = [];
@@ -20,13 +17,13 @@ internal sealed class CrontabTable(JobTable jobs)
     private readonly MultiMap<LineKey, WatchingNode> nodesByLine = new();
     private readonly MultiMap<string, JobId> jobsByNode = new();
 
-    // Built on demand: most clusters watch nothing.
+    // Built on demand, because most clusters watch no crontabs.
     private MultiMap<LineKey, JobId>? ordinaryJobs;
 
-    /// <summary>Once lines with several variants. Their election depends on which nodes are up.</summary>
+    /// <summary>The <c>once</c> lines that differ between nodes. The active variant depends on which nodes are up.</summary>
     public HashSet<JobId> Contested { get; } = [];
 
-    /// <summary>Since when none of a job's nodes has been connected.</summary>
+    /// <summary>For each job, the time since which none of its nodes has been connected.</summary>
     public Dictionary<JobId, DateTimeOffset> AbsentSince { get; set; } = [];
 
     public DateTimeOffset NextSweep { get; set; }
@@ -75,7 +72,7 @@ internal sealed class CrontabTable(JobTable jobs)
         if (after is not null) Index(after, isPresent: true);
     }
 
-    /// <summary>Why none of its nodes can read the line of a job; null: one can, or none says so.</summary>
+    /// <summary>Why none of the job's nodes can read its line. Null if one can, or if none reports a cause.</summary>
     public string? WhyInactive(JobDefinition? job)
     {
         if (job?.Crontab is not { } source || holders[job.Name].Count > 0) return null;
@@ -84,7 +81,7 @@ internal sealed class CrontabTable(JobTable jobs)
         return null;
     }
 
-    /// <summary>The node that may still start a paused plain line; null: there is none.</summary>
+    /// <summary>The node that may still start a paused per-node line, if any.</summary>
     public string? UnconfirmedPause(JobState? job) =>
         job is { Pause: not null, Definition.Crontab: { IsLocal: true, Nodes: [var node] } } && Find(node)?.Paused.Contains(job.Name) != true ? node : null;
 
@@ -130,7 +127,7 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
 
     public Dictionary<JobId, DeclaredLine> Own { get; } = declaration.Lines.Where(line => isOwn(line.Job.Name)).ToDictionary(line => line.Job.Name);
 
-    /// <summary>The causes, by job.</summary>
+    /// <summary>Why each inactive line is inactive.</summary>
     public Dictionary<JobId, string> Inactive { get; } = declaration.Inactive.Where(line => isOwn(line.Job)).ToDictionary(line => line.Job, line => line.Cause);
 
     /// <summary>As in <see cref="IOutcomeContext.SuspendedUntil"/>.</summary>
@@ -138,6 +135,6 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
 
     public bool MustResetClock { get; set; }
 
-    /// <summary>Paused on the node, with no resume on its way there.</summary>
+    /// <summary>Jobs that are paused on the node and have no pending resume.</summary>
     public ImmutableHashSet<JobId> Paused { get; set; } = [];
 }

@@ -4,19 +4,15 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// The deleted jobs of a partition that can be brought back: the latest for each name and set of labels, so that one team's deletion does not
-/// replace another's. Apart from the jobs, so that nothing which looks at all of those meets them. They follow from the events and are kept in
-/// snapshots; beyond a number of bytes, the oldest of the label that uses most are dropped.
-/// </summary>
-/// <param name="kept">For how long; it holds also for those that were deleted under another setting.</param>
+/// <summary>A partition's deleted jobs that can be restored. It keeps the latest for each name and label set, so that one team's deletion does not replace another's. They are stored apart from live jobs, derived from events, and included in snapshots. Over the size limit, the oldest entries of the label that uses the most space are dropped.</summary>
+/// <param name="kept">The retention period. It also applies to jobs deleted under a previous setting.</param>
 internal sealed class DeletedJobs(TimeSpan kept)
 {
     public const int MaxBytes = 16 * 1024 * 1024;
 
     private const int Slack = MaxBytes / 20;
 
-    // All entries of a name travel in one message.
+    // All entries of a name must fit in one message.
     private const int MaxPredecessors = 8;
     private const int MaxPredecessorBytes = 512 * 1024;
 
@@ -25,10 +21,10 @@ internal sealed class DeletedJobs(TimeSpan kept)
     private readonly SortedSet<(DateTimeOffset At, JobId Name)> oldest = [];
     private int bytes;
 
-    /// <param name="before">The job before the event; null: there was none.</param>
+    /// <param name="before">The job before the event. Null if it did not exist.</param>
     public void Note(JobState? before, JobEvent e)
     {
-        // One that goes by itself when it has run is not missed.
+        // Ephemeral jobs delete themselves after running, so they are not kept.
         if (e is JobEvent.Deleted && before is { Deleted: false, Definition.Ephemeral: false }) Add(DeletedJob.Of(before, e.At));
         else if (e is JobEvent.Put { Restored: true } put)
             Remove(e.Job, one => one.ReadLabels().SetEquals(put.Definition.Labels.Select(label => new JobLabel(label.Key, label.Value))));
@@ -41,7 +37,7 @@ internal sealed class DeletedJobs(TimeSpan kept)
         entries.Insert(entries.Count(one => one.At > job.At), job with { KeptFor = kept });
         oldest.Add((job.At, job.Name));
         bytes += job.Bytes;
-        // The newest predecessor gives way, so that repeated deletions cannot push out the entry of the name's previous owner.
+        // Evict the newest predecessor, so that repeated deletions cannot push out the entry of the name's previous owner.
         while (entries.Count > MaxPredecessors + 1 || entries.Skip(1).Sum(one => one.Bytes) > MaxPredecessorBytes) Remove((entries[1].At, job.Name));
         while (job.At - oldest.Min.At > kept) Remove(oldest.Min);
         if (bytes > MaxBytes) MakeRoom();
@@ -49,7 +45,7 @@ internal sealed class DeletedJobs(TimeSpan kept)
 
     public DeletedJob? Find(JobId job, DateTimeOffset now) => jobs.TryGetValue(job, out var entries) ? Combine(entries, now) : null;
 
-    /// <summary>In order of name, each with its last definition alone; at most so many.</summary>
+    /// <summary>Returns a page sorted by name, with only the last definition of each job.</summary>
     public (ImmutableArray<DeletedJob> Jobs, bool More) After(JobId? after, int limit, DateTimeOffset now)
     {
         var page = ImmutableArray.CreateBuilder<DeletedJob>();
@@ -65,11 +61,11 @@ internal sealed class DeletedJobs(TimeSpan kept)
         return (page.DrainToImmutable(), false);
     }
 
-    /// <summary>One entry for each deletion, oldest first: a release that keeps one for each name ends up with the latest.</summary>
+    /// <summary>One entry per deletion, oldest first, so that a release that keeps one per name ends up with the latest.</summary>
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) =>
         [.. oldest.Select(key => jobs[key.Name].First(one => one.At == key.At)).Where(job => !IsOver(job, now))];
 
-    // It frees more than is needed, because it has to read the labels of every entry.
+    // Frees extra space, because each call has to read the labels of every entry.
     private void MakeRoom()
     {
         var entries = oldest.Select(key => jobs[key.Name].First(one => one.At == key.At)).Select(job => (Job: job, Labels: job.ReadLabels())).ToList();

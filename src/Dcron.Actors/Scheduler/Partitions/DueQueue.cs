@@ -1,13 +1,13 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>When each job of a partition wants to be looked at next. One timer serves them all, however many there are.</summary>
+/// <summary>The next evaluation time of each job of a partition. One timer serves all jobs.</summary>
 internal sealed class DueQueue
 {
     private readonly PriorityQueue<JobId, DateTimeOffset> queue = new();
     private readonly Dictionary<JobId, DateTimeOffset> wakes = [];
     private readonly List<JobId> due = [];
 
-    /// <summary>Replaces the wake-up of a job; null: none.</summary>
+    /// <summary>Replaces the job's wake-up time. Null removes it.</summary>
     public void Set(JobId job, DateTimeOffset? wake)
     {
         if (wake is not { } at)
@@ -16,13 +16,13 @@ internal sealed class DueQueue
             return;
         }
 
-        // Older entries of the job stay in the heap and are passed over when they come up.
+        // The job's older entries stay in the heap and are skipped when they reach the top.
         if (wakes.TryGetValue(job, out var known) && known == at) return;
         wakes[job] = at;
         queue.Enqueue(job, at);
     }
 
-    /// <summary>The earliest wake-up; null: there is none.</summary>
+    /// <summary>The earliest wake-up time, if any.</summary>
     public DateTimeOffset? Next
     {
         get
@@ -37,10 +37,10 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>The job of the earliest wake-up; null: there is none.</summary>
+    /// <summary>The job with the earliest wake-up time, if any.</summary>
     public JobId? NextJob => Next is null ? null : queue.Peek();
 
-    /// <summary>Takes out every job whose wake-up has come. The list is good until the next call.</summary>
+    /// <summary>Removes and returns all jobs that are due. The list is reused by the next call.</summary>
     public List<JobId> TakeDue(DateTimeOffset now)
     {
         due.Clear();
