@@ -68,10 +68,12 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
     }
 
     // A drain does not pause @reboot lines, which a machine under maintenance still needs.
-    private LinePause? PauseOf(JobState job) => job.Pause is { } pause ? new(job.Name, pause)
-        : partition.Nodes.IsDrained(node.Node.Incarnation) && job.Definition.Schedule is not ClusterStartSchedule
-            ? new(job.Name, new(now, DrainReason))
-        : null;
+    private LinePause? PauseOf(JobState job)
+    {
+        if (job.Pause is { } pause) return new(job.Name, pause);
+        var isPausedByDrain = partition.Nodes.IsDrained(node.Node.Incarnation) && job.Definition.Schedule is not ClusterStartSchedule;
+        return isPausedByDrain ? new(job.Name, new(now, DrainReason)) : null;
+    }
 
     // Only the node can carry a pause over to a renamed line, because the old and the new job may be in different partitions.
     private IEnumerable<LinePause> PausesOfOnceLines() =>
