@@ -9,10 +9,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>What follows from an event once it is durable: orders to executors, records for the history, updates for watchers.</summary>
+/// <summary>The side effects of a durable event: orders to executors, history records and updates for subscribers.</summary>
 internal static class Effects
 {
-    /// <param name="job">The job after the decision that made the event.</param>
+    /// <param name="job">The job after the decision that produced the event.</param>
     public static void Order(Partition partition, JobEvent e, JobState job)
     {
         switch (e)
@@ -35,11 +35,11 @@ internal static class Effects
         }
     }
 
-    /// <summary>Arms an attempt that is planned already: its executor does not know it.</summary>
+    /// <summary>Arms an already planned attempt that its executor does not have.</summary>
     public static void ArmAgain(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt) =>
         Arm(partition, job, open.Id, open.Trigger, new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt));
 
-    /// <summary>Arms what a steady job has planned: nobody has asked for it, and it has waited for nothing.</summary>
+    /// <summary>Fast path for a steady job's attempt, which is neither requested manually nor delayed.</summary>
     public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
         partition.Nodes.Order(e.Attempts[0].On, new Order.Arm(Armed(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null)));
 
@@ -127,7 +127,7 @@ internal static class Effects
                 "", 0, job.Definition.History) { PlannedAt = attempt.PlannedAt, Request = RunRequests.Of(open) });
     }
 
-    // Its followers will never hear of this end, so that the job which they run after says what became of their due time.
+    // The result is dropped before its dependent jobs received it, so the parent records the skip on their behalf.
     private static void RecordUntold(Partition partition, JobEvent e, UndeliveredEnd end)
     {
         var reason = $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndelivered} later ends wait to be told";
@@ -138,7 +138,7 @@ internal static class Effects
 
     private static void Arm(Partition partition, JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned)
     {
-        // The same decision may have taken it back: a retry that found no node is noted on the old one, which must not start it.
+        // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node, which must not start it.
         var id = new AttemptId(execution, planned.Node, planned.Number);
         if (job.Find(execution) is not { } open || open.Find(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On) return;
         var turnAt = PendingPlacement.TurnAt(job.Definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt);
@@ -169,7 +169,7 @@ internal static class Effects
     private static WorkSpec WorkOf(JobDefinition job) =>
         job is { Crontab: not null, Work: ShellWork line } ? new ShellWork { User = line.User } : job.WorkToRun;
 
-    /// <summary>Tells the executor of an attempt that its execution has been killed.</summary>
+    /// <summary>Sends a kill order for the attempt if its execution has been killed.</summary>
     public static void KillAgain(Partition partition, OpenExecution open, OpenAttempt attempt)
     {
         if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
@@ -184,10 +184,10 @@ internal static class Effects
         DisarmAgain(partition, attempt);
     }
 
-    /// <summary>Asks for the answer to a revocation, under its number.</summary>
+    /// <summary>Sends or repeats the revocation order, with its number.</summary>
     public static void DisarmAgain(Partition partition, OpenAttempt attempt)
     {
-        // After a takeover the number of its first revocation is not known; any new one will do.
+        // The original number is lost in a failover, and any new one works.
         if (!partition.Revocations.TryGetValue(attempt.Id, out var revocation))
             partition.Revocations[attempt.Id] = revocation = partition.NextRevocation();
         partition.Nodes.Order(attempt.On, new Order.Disarm(attempt.Id, revocation));

@@ -7,7 +7,7 @@ using Dcron.Core.Jobs;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>From the alerts feature to a partition, so that job views carry their alerts. The partition does not store it.</summary>
-/// <param name="Changed">Null: any job may have changed.</param>
+/// <param name="Changed">The jobs whose alerts changed. Null if any may have.</param>
 internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, IReadOnlyList<JobId>? Changed)
     : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Replies to a pause, an edit, a delete or a change of calendars that wait until the executors have confirmed that they will not start what was armed, or until their deadline.</summary>
+/// <summary>Replies to a pause, edit, delete or calendar change. Each is held until the executors confirm its revocations, or until its deadline.</summary>
 internal sealed class HeldReplies
 {
     private readonly List<Held> held = [];
@@ -11,11 +11,11 @@ internal sealed class HeldReplies
 
     public bool IsEmpty => held.Count == 0;
 
-    /// <param name="jobs">Those whose revocations are to be answered first.</param>
-    /// <param name="answer">Told the nodes that have not answered, and who answers.</param>
+    /// <param name="jobs">The jobs whose revocations must be confirmed first.</param>
+    /// <param name="answer">Called with the nodes that have not confirmed, and the sender for the reply.</param>
     public void Hold(IReadOnlyCollection<JobId> jobs, DateTimeOffset deadline, Action<IReadOnlyList<string>, IActorRef> answer) => held.Add(new Held(jobs, answer, deadline));
 
-    /// <summary>Sends what no longer has to wait.</summary>
+    /// <summary>Sends the replies that are confirmed or past their deadline.</summary>
     public void Release(Partition partition, DateTimeOffset now, IActorRef self)
     {
         held.RemoveAll(h =>

@@ -3,10 +3,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Which jobs wait for a parent, and when it is asked whether that will yet come. The facts are in the job states; this can be made anew from them.</summary>
+/// <summary>Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt from the job states.</summary>
 internal sealed class Inquiries
 {
-    // Mostly the other parents end a moment later, and nobody need ask.
+    // The other parents usually finish a moment later, which makes an inquiry unnecessary.
     private static readonly TimeSpan FirstAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(10);
 
@@ -14,7 +14,7 @@ internal sealed class Inquiries
     private readonly HashSet<(JobId Follower, JobId Parent, DateTimeOffset Due, string Suffix)> asked = [];
     private DateTimeOffset againAt = DateTimeOffset.MinValue;
 
-    /// <summary>When to look who waits; null: nobody does.</summary>
+    /// <summary>When to check the waiting jobs next. Null if none is waiting.</summary>
     public DateTimeOffset? Next { get; private set; }
 
     public void Note(JobId id, JobState? job, DateTimeOffset now)
@@ -23,7 +23,7 @@ internal sealed class Inquiries
         else if (waiting.Add(id) || Next is null) Next = Next is { } next && next < now + FirstAfter ? next : now + FirstAfter;
     }
 
-    /// <summary>What is to be asked now.</summary>
+    /// <summary>Returns the inquiries to send now.</summary>
     public List<Inquiry> Due(JobTable jobs, DateTimeOffset now)
     {
         var due = new List<Inquiry>();

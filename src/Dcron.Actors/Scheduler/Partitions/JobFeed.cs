@@ -9,22 +9,19 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Of the scheduler to its partitions: <see cref="FollowJobs"/> of that projection.</summary>
+/// <summary>Scheduler to its partitions: a projection's forwarded <see cref="FollowJobs"/>.</summary>
 internal sealed record ProjectionFollows(IActorRef Projection, int Partitions, bool Anew, long Mark);
 
-/// <summary>
-/// Tells the projections of api nodes of a partition's jobs: first of all of them, then of those that change, gathered for a moment. It
-/// does so in small parts, so that what is due never waits, and where nobody listens it costs nothing.
-/// </summary>
+/// <summary>Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It works in small parts, so that it never delays due jobs, and costs nothing without subscribers.</summary>
 internal sealed class JobFeed(int index)
 {
     public static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(500);
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>Jobs in one message.</summary>
+    /// <summary>Maximum number of jobs per message.</summary>
     public const int MaxJobs = 250;
 
-    /// <summary>Where more jobs than these are steady, their fires are told only when somebody looks: a view costs more than a fire.</summary>
+    /// <summary>Above this number of steady jobs, their runs are sent only on request, because building a view costs more than a run.</summary>
     public const int MaxSteady = 50;
 
     private readonly Dictionary<IActorRef, Listener> listeners = [];
@@ -34,7 +31,7 @@ internal sealed class JobFeed(int index)
     private bool marked;
     private int withheld;
 
-    /// <summary>When it wants to tell something; null: there is nothing.</summary>
+    /// <summary>When the next batch is due. Null if nothing has changed.</summary>
     public DateTimeOffset? Next => changed.Count == 0 ? null : toldAt + Gather;
 
     public void Note(JobId job)
@@ -42,13 +39,13 @@ internal sealed class JobFeed(int index)
         if (listeners.Count > 0) changed.Add(job);
     }
 
-    /// <summary>A steady job has done what it always does.</summary>
+    /// <summary>Records a routine run of a steady job, unless such runs are withheld.</summary>
     public void NoteSteady(JobId job)
     {
         if (withheld == 0) Note(job);
     }
 
-    /// <param name="jobs">Of the partition: the scheduler tells every partition of the followers of all jobs.</param>
+    /// <param name="jobs">The partition's own jobs. Needed because the scheduler sends the dependents of all jobs to every partition.</param>
     public void NoteFollowers(JobTable jobs, ImmutableDictionary<JobId, ImmutableArray<JobId>> before, DependentsKnown known)
     {
         if (listeners.Count == 0 || ReferenceEquals(before, known.Followers)) return;
@@ -68,8 +65,8 @@ internal sealed class JobFeed(int index)
         listener.Mark = Math.Max(listener.Mark, follows.Mark);
     }
 
-    /// <summary>Tells a part of what there is to tell. Only to be called when all that the partition knows is durable.</summary>
-    /// <returns>Whether there is more that need not wait.</returns>
+    /// <summary>Sends one part of the pending updates. Call it only when all of the partition's state is durable.</summary>
+    /// <returns>Whether more is ready to be sent at once.</returns>
     public bool Tell(Partition partition, long term, DateTimeOffset now, IActorRef self)
     {
         if (listeners.Count == 0) return false;
@@ -112,7 +109,7 @@ internal sealed class JobFeed(int index)
         foreach (var job in changed)
         {
             if (part.IsFull || !part.TryAdd(job)) break;
-            // Allowed while it is enumerated.
+            // A HashSet allows removal during enumeration.
             changed.Remove(job);
         }
 
@@ -146,12 +143,12 @@ internal sealed class JobFeed(int index)
         public DateTimeOffset Until { get; set; }
         public int Partitions { get; set; }
 
-        /// <summary>It waits for a word, be there news or not.</summary>
+        /// <summary>Whether the listener expects a reply even if nothing has changed.</summary>
         public bool Asked { get; set; }
         public long Mark { get; set; }
         public long Number { get; set; }
 
-        /// <summary>The last job that it was told of at its beginning.</summary>
+        /// <summary>The last job sent during the initial load.</summary>
         public JobId? Through { get; set; }
         public bool Whole { get; set; }
     }
@@ -179,10 +176,10 @@ internal sealed class JobFeed(int index)
         public Part Build() =>
             new(jobs.DrainToImmutable(), gone.DrainToImmutable(), left.DrainToImmutable(), unrecorded.DrainToImmutable()) { Bytes = budget.Bytes };
 
-        /// <summary>False: the job belongs in the next part.</summary>
+        /// <summary>Returns false if the job does not fit and belongs in the next part.</summary>
         public bool TryAdd(JobId job)
         {
-            // That one cannot be shown must not keep the others from running.
+            // A job whose view fails must not stop the other jobs.
             try
             {
                 var state = partition.Jobs.Find(job);

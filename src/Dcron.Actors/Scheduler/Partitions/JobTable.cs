@@ -11,31 +11,31 @@ internal sealed class JobTable
 {
     private readonly Dictionary<JobId, JobState> jobs = [];
 
-    // Of these, what stands among the jobs has no executions and is out of date.
+    // Jobs on the fast path. Their entries in the jobs dictionary are stale and have no executions.
     private readonly Dictionary<JobId, SteadyJob> steady = [];
     private JobId[]? ordered;
 
     public int Count => jobs.Count;
 
-    /// <summary>Under these are all jobs that are set from here on.</summary>
+    /// <summary>The calendars that jobs are bound to when they are stored.</summary>
     public CalendarCatalogue Calendars { get; set; } = CalendarCatalogue.Empty;
 
-    /// <summary>Makes the state of each steady job: where thousands are, <see cref="Unsteady"/> or <see cref="On"/> cost far less.</summary>
+    /// <summary>Builds the state of every steady job. With thousands of them, <see cref="Unsteady"/> and <see cref="On"/> are far cheaper.</summary>
     public IEnumerable<JobState> All => jobs.Values.Select(Present);
 
-    /// <summary>Among them are all that are paused, deleted or revoking.</summary>
+    /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
     public IEnumerable<JobState> Unsteady => jobs.Values.Where(job => !steady.ContainsKey(job.Name));
 
     public IReadOnlyCollection<JobId> Steady => steady.Keys;
 
-    /// <summary>Those with an attempt on this process that is not over.</summary>
+    /// <summary>Jobs with an unfinished attempt on the given process.</summary>
     public IEnumerable<JobState> On(Incarnation on) => jobs.Values.Where(job => FindSteady(job.Name)?.IsOn(on) ?? IsOn(job, on)).Select(Present);
 
-    /// <summary>Jobs with open executions, except steady ones that had nothing due by this instant: making their state costs too much.</summary>
+    /// <summary>Jobs with open executions. Omits steady jobs with nothing due by the instant, because building their state is expensive.</summary>
     public IEnumerable<JobState> OpenSince(DateTimeOffset instant) =>
         jobs.Values.Where(job => !job.Open.IsEmpty).Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
 
-    /// <summary>All jobs, except the steady ones that are armed in this time and in no other: making their state costs too much.</summary>
+    /// <summary>All jobs, except steady ones that are armed only within the period, because building their state is expensive.</summary>
     public IEnumerable<JobState> NotOnTime(DateTimeOffset from, DateTimeOffset through) =>
         Unsteady.Concat(steady.Values.Where(job => !job.IsArmedWithin(from, through) || job.Before.Definition.Crontab is not null).Select(job => job.State));
 
@@ -48,7 +48,7 @@ internal sealed class JobTable
 
     public SteadyJob? FindSteady(JobId id) => steady.TryGetValue(id, out var job) ? job : null;
 
-    /// <summary>The job as a steady one, which it stays until the rules change it; null: it cannot be.</summary>
+    /// <summary>Moves the job to the fast path, where it stays until the rules change it. Null if it does not qualify.</summary>
     public SteadyJob? MakeSteady(JobId id, PlanningContext context)
     {
         if (FindSteady(id) is { } known) return known;
@@ -57,7 +57,7 @@ internal sealed class JobTable
         return steady[id] = made;
     }
 
-    /// <summary>For a change of the context that a steady job would not notice.</summary>
+    /// <summary>Call it after a change of the planning context that the fast path would not detect.</summary>
     public void LeaveFastPath(JobId id)
     {
         if (steady.Remove(id, out var job)) jobs[id] = job.State;
@@ -78,7 +78,7 @@ internal sealed class JobTable
         jobs[id] = state;
     }
 
-    /// <summary>For recovery, where nothing is decided.</summary>
+    /// <summary>Binds all jobs to the current calendars without any decision. For recovery only.</summary>
     public void BindAll()
     {
         foreach (var job in jobs.Values.ToList()) jobs[job.Name] = job.Bind(Calendars);
@@ -87,7 +87,7 @@ internal sealed class JobTable
     /// <summary>For recovery, where events are applied one by one.</summary>
     public void Apply(JobEvent e) => Set(e.Job, JobState.Apply(Find(e.Job), e));
 
-    /// <summary>Jobs in order of name after <paramref name="after"/>, at most one more than <paramref name="limit"/>, so that the caller sees whether there are more.</summary>
+    /// <summary>Returns a page sorted by name, with one job beyond <paramref name="limit"/> if there are more.</summary>
     public IEnumerable<JobState> After(JobId? after, int limit)
     {
         ordered ??= [.. jobs.Keys.Order()];

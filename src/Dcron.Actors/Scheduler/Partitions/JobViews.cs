@@ -6,20 +6,19 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Shows jobs and open executions as clients see them.</summary>
+/// <summary>Builds the client views of jobs and open executions.</summary>
 internal static class JobViews
 {
     private const int NextShown = 5;
     private const int WaitingShown = 10;
 
-    // What was given for one run may be as long as a whole job, and a thousand runs may be open: a job with all of it would fit no message.
-    // Whoever asks for the execution itself is told it.
+    // Larger overrides are omitted from job views, because a thousand open runs with large overrides would not fit in a message. A query for the execution itself includes them.
     private const int MaxOverrides = 1000;
 
     public static JobView Of(JobState job, Partition partition, DateTimeOffset now)
     {
         var fault = partition.Quarantine.FaultOf(job.Name);
-        // By the clock, not by the cursor: what is armed already is still to come for whoever looks.
+        // Start from the clock rather than the cursor: to a user, an armed due time is still upcoming.
         var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
         var (next, excluded) = job.Pause is null && fault is null ? DueTimes.Coming(job.Definition, after, NextShown) : ([], []);
         return new JobView(
@@ -42,7 +41,7 @@ internal static class JobViews
     public static ImmutableArray<ExecutionView> OpenOf(JobState job, Partition partition, DateTimeOffset now) => ImmutableArray.CreateRange(
         job.Open, static (open, of) => Shorten(Of(of.job, open, of.partition, of.now)), (job, partition, now));
 
-    /// <summary>An execution of which every attempt has its result.</summary>
+    /// <summary>Builds the view of an execution whose attempts all have a result.</summary>
     public static ExecutionView OfEnded(OpenExecution ended)
     {
         var view = Of(ended, ImmutableArray.CreateRange(
@@ -58,7 +57,7 @@ internal static class JobViews
         new(open.Id, open.Trigger, open.Revision, attempts)
         {
             Reason = open.KillReason ?? "",
-            // Whose place it takes is told when it has ended.
+            // InPlaceOf is shown only after the execution has ended.
             Request = RunRequests.Of(open) is { } asked ? asked with { InPlaceOf = null } : RunRequest.None,
         };
 

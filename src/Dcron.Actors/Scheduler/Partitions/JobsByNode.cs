@@ -3,19 +3,16 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Finds the jobs on a node, for one round. Where many nodes come or go at once, as at a takeover, it walks through all jobs once instead of for each.
-/// An index that was kept up would cost every fire.
-/// </summary>
+/// <summary>Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an index instead of scanning all jobs for each node. A permanent index would slow down every run.</summary>
 internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
 {
-    /// <summary>About so many walks cost what the index does.</summary>
+    /// <summary>Building the index costs about this many scans.</summary>
     private const int Walks = 2;
 
     private Dictionary<Incarnation, HashSet<JobId>>? index;
     private int asked;
 
-    /// <summary>Those with an attempt on this process that is not over. To be asked before the orders of this round for it are dropped.</summary>
+    /// <summary>Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are dropped.</summary>
     public List<JobState> On(Incarnation on)
     {
         if (++asked <= Walks) return [.. jobs.On(on)];

@@ -5,10 +5,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>A partition to the keeper of alerts, of what is durable: look at these jobs. Successes are no news.</summary>
+/// <summary>Partition to the alerts actor: jobs whose durable events need an alert evaluation. Successes are not reported.</summary>
 internal sealed record JobsToEvaluate(List<(JobId Job, Setback? Setback)> Jobs) : INoSerializationVerificationNeeded
 {
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Null if no job needs an evaluation.</summary>
     public static JobsToEvaluate? Of(IReadOnlyList<JobEvent> events)
     {
         JobsToEvaluate? news = null;

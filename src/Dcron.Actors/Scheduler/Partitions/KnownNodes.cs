@@ -5,7 +5,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>The executors a partition can talk to, and the orders gathered for each until the round that made them is durable.</summary>
+/// <summary>The executors known to a partition. Buffers the orders for each until the round that produced them is durable.</summary>
 internal sealed class KnownNodes
 {
     private readonly Dictionary<Incarnation, Slot> slots = [];
@@ -17,15 +17,15 @@ internal sealed class KnownNodes
     private HashSet<string> drained = [];
     private HashSet<Incarnation>? awaited;
 
-    /// <summary>How many executors belong, and have not told this partition their ledger yet; null: it has not heard who belongs.</summary>
+    /// <summary>Number of executors that have not sent this partition their ledger yet. Null until the set of executors is known.</summary>
     public int? Awaited => awaited?.Count;
 
-    /// <summary>Those that can take new work, by name; it follows every change.</summary>
+    /// <summary>A live view of the nodes that can accept new work, sorted by name.</summary>
     public IReadOnlyList<NodeInfo> Eligible => eligible;
 
     public void Await(IEnumerable<Incarnation> processes) => awaited = [.. processes.Where(process => !slots.ContainsKey(process))];
 
-    /// <summary>Among them are all jobs that this round has placed there: what one decision plans and revokes is only disarmed.</summary>
+    /// <summary>A superset of the jobs that this round placed on the process. Disarm orders count, because an attempt planned and revoked in one decision is never armed.</summary>
     public IEnumerable<JobId> OrderedInThisRound(Incarnation on)
     {
         foreach (var order in slots.GetValueOrDefault(on)?.Orders ?? [])
@@ -35,7 +35,7 @@ internal sealed class KnownNodes
         }
     }
 
-    /// <param name="predecessors">Earlier processes of the node, for whose work it answers.</param>
+    /// <param name="predecessors">Earlier processes of the node, whose attempts it reports on.</param>
     public void Ready(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
     {
         Forget(node.Incarnation);
@@ -46,7 +46,7 @@ internal sealed class KnownNodes
         Elect(node.Name);
     }
 
-    /// <param name="why">How it stands from here on.</param>
+    /// <param name="why">The node's new standing.</param>
     public void Unavailable(Incarnation on, NodeStanding why)
     {
         awaited?.Remove(on);
@@ -55,7 +55,7 @@ internal sealed class KnownNodes
         Elect(slot.Node.Name);
     }
 
-    /// <summary>How the node of a process stands, of which an earlier or later process may be known too; null: this process is not known.</summary>
+    /// <summary>The standing of the process's node, which may also have an earlier or later process. Null if the process is unknown.</summary>
     public RosterChange? StandingOf(Incarnation on, DateTimeOffset at)
     {
         if (!slots.TryGetValue(on, out var slot)) return null;
@@ -64,7 +64,7 @@ internal sealed class KnownNodes
         return new RosterChange(at, slot.Node.Name, standing, (able ?? slot.Node).Tags);
     }
 
-    /// <summary>Takes which nodes are drained. Returns the processes of those for which that has changed.</summary>
+    /// <summary>Updates the drained nodes, and returns the processes whose drain state changed.</summary>
     public IReadOnlyList<Incarnation> Take(Drains now)
     {
         var before = drained;
@@ -74,7 +74,7 @@ internal sealed class KnownNodes
         return [.. changed.Select(node => node.Incarnation)];
     }
 
-    /// <summary>The node of a process, unless it is drained; null: that, or the process is not known.</summary>
+    /// <summary>The process's node. Null if it is drained or the process is unknown.</summary>
     public NodeInfo? Working(Incarnation on) => slots.TryGetValue(on, out var slot) && !drained.Contains(slot.Node.Name) ? slot.Node : null;
 
     public bool Knows(Incarnation on) => slots.ContainsKey(on);
@@ -84,7 +84,7 @@ internal sealed class KnownNodes
 
     public bool IsDrained(Incarnation on) => slots.TryGetValue(on, out var slot) && drained.Contains(slot.Node.Name);
 
-    /// <summary>It is no longer. Returns whose work it answered for: nobody does now.</summary>
+    /// <summary>Removes the process and returns its predecessors, which are left without a successor.</summary>
     public ImmutableArray<Incarnation> Gone(Incarnation on)
     {
         if (Forget(on) is not { } slot) return [];
@@ -92,20 +92,20 @@ internal sealed class KnownNodes
         return slot.Predecessors;
     }
 
-    /// <summary>Whether a later process of its node is known, and knows what this one had started.</summary>
+    /// <summary>Whether a later process of the same node is known and can report what this one started.</summary>
     public bool IsAnsweredFor(Incarnation on) => byPredecessor.ContainsKey(on);
 
-    /// <summary>Whether a process knows what an earlier one of its node had started.</summary>
+    /// <summary>Whether the process can report what an earlier process of its node started.</summary>
     public bool AnswersFor(Incarnation on, Incarnation earlier) => slots.TryGetValue(on, out var slot) && slot.Predecessors.Contains(earlier);
 
-    /// <summary>The process to talk to about what was started on this one: itself, or a later one that answers for it.</summary>
+    /// <summary>The process responsible for this one's attempts: its successor, or else itself.</summary>
     public Incarnation Answering(Incarnation on)
     {
         // A dead process may still be known when its successor answers, and its ledger may even arrive last.
         return byPredecessor.GetValueOrDefault(on)?.FindLast(slot => !IsAnsweredFor(slot.Node.Incarnation))?.Node.Incarnation ?? on;
     }
 
-    /// <summary>An order for a process that is not known is dropped: its ledger, when it comes, tells what it lacks.</summary>
+    /// <summary>Buffers an order. It is dropped if the process is unknown, because its ledger will later show what is missing.</summary>
     public void Order(Incarnation to, Order order)
     {
         if (!slots.TryGetValue(to, out var slot)) return;
@@ -114,7 +114,6 @@ internal sealed class KnownNodes
         if (order is Order.Arm && slot.Placed++ == slot.Counted) uncounted.Add(slot);
     }
 
-    /// <summary>Takes what the executors last said of how busy they are.</summary>
     public void Note(NodeLoads loads)
     {
         foreach (var said in loads.Nodes)
@@ -122,7 +121,7 @@ internal sealed class KnownNodes
             if (said is not { Armed: { } armed, Running: { } running } || !byName.TryGetValue(said.Name, out var named)) continue;
             foreach (var slot in named)
             {
-                // What was placed meanwhile is in this report, or in the next one.
+                // Attempts placed in the meantime are included in this report or the next.
                 slot.Placed = 0;
                 slot.Node = slot.Node with { Busy = armed + running, Capacity = said.MaxRunning ?? 0 };
                 uncounted.Add(slot);
@@ -132,7 +131,7 @@ internal sealed class KnownNodes
         Recount();
     }
 
-    /// <summary>Counts in what has been placed since the last report.</summary>
+    /// <summary>Adds the attempts placed since the last report to the nodes' loads.</summary>
     public void Recount()
     {
         foreach (var slot in uncounted)
@@ -156,7 +155,7 @@ internal sealed class KnownNodes
         ordered.Clear();
     }
 
-    // Of the processes of one name, the one that was last heard takes the work; but the ledger of a dead one may come after that of the next.
+    // The process that reported last gets the node's work, unless it has a successor: a dead process's ledger may arrive late.
     private void Elect(string name)
     {
         var slot = byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible && !IsAnsweredFor(s.Node.Incarnation));
@@ -191,17 +190,17 @@ internal sealed class KnownNodes
         public ImmutableArray<Incarnation> Predecessors { get; } = predecessors;
         public NodeInfo Node { get; set; } = node;
 
-        /// <summary>Attempts armed there by this partition since the node last said how busy it is.</summary>
+        /// <summary>Attempts that this partition has armed there since the node's last load report.</summary>
         public int Placed { get; set; }
 
-        /// <summary>How many of those the list of eligible nodes shows.</summary>
+        /// <summary>How many of the placed attempts are included in the eligible node's load.</summary>
         public int Counted { get; set; }
 
         public IActorRef Link { get; } = link;
         public long Session { get; } = session;
         public bool Eligible { get; set; } = true;
 
-        /// <summary>Why it is not eligible.</summary>
+        /// <summary>The reason that it is not eligible.</summary>
         public NodeStanding Why { get; set; } = NodeStanding.Able;
         public List<Order> Orders { get; } = [];
     }

@@ -3,31 +3,28 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Notes which executors a partition can choose, for whoever asks later. A change is no reason to write to the journal: it goes with the next
-/// events, for what was decided without it did not need it. What is lost before that is seen again by the partition that follows.
-/// </summary>
+/// <summary>Records which executors were available to a partition, for later queries. A change does not trigger a journal write, but is saved with the next events, since earlier decisions did not depend on it. A successor observes any lost change again.</summary>
 internal sealed class NodeRoster
 {
     private readonly Dictionary<string, RosterChange> last = new(StringComparer.Ordinal);
     private readonly List<RosterChange> unsaved = [];
 
-    /// <summary>What is in the journal, or on its way there.</summary>
+    /// <summary>The changes that are persisted or being persisted.</summary>
     public Roster Saved { get; private set; } = Roster.None;
 
-    /// <summary>All that is known, whether or not it is in the journal.</summary>
+    /// <summary>All changes, including unsaved ones.</summary>
     public Roster Shown => unsaved.Count == 0 ? Saved : Saved.Add(unsaved);
 
-    /// <summary>From a snapshot.</summary>
+    /// <summary>Restores from a snapshot.</summary>
     public void Recover(Roster roster) => Saved = roster;
 
-    /// <summary>From the journal.</summary>
+    /// <summary>Replays a journal entry.</summary>
     public void Recover(ImmutableArray<RosterChange> changes)
     {
         if (!changes.IsEmpty) Saved = Saved.Add(changes);
     }
 
-    /// <summary>A new scheduler: what was said of any node is not known to hold.</summary>
+    /// <summary>Records a new term, after which all earlier standings are unknown.</summary>
     public void TakeOver(DateTimeOffset at)
     {
         if (!Saved.Changes.IsEmpty) unsaved.Add(RosterChange.TakenOver(at));
@@ -40,7 +37,7 @@ internal sealed class NodeRoster
         unsaved.Add(change);
     }
 
-    /// <summary>What is to be written now.</summary>
+    /// <summary>Returns the changes for the next journal entry.</summary>
     public ImmutableArray<RosterChange> TakeUnsaved()
     {
         if (unsaved.Count == 0) return [];

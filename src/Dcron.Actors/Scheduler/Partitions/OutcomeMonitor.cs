@@ -7,10 +7,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Applies <see cref="OutcomeCheck"/> to all jobs of a partition, and keeps the problems that last. The wait keeps a failover, a clock jump
-/// or a report in flight from raising one. Not durable: a successor finds them again.
-/// </summary>
+/// <summary>Applies <see cref="OutcomeCheck"/> to all jobs of a partition, and keeps the problems that persist. The delay prevents false alarms from a failover, a clock jump or a report in flight. Not durable: a successor finds the problems again.</summary>
 internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 {
     private readonly StallTimes times = new(partition.Settings.StallAfter);
@@ -45,7 +42,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         if (firstDue.Count > 2 * partition.Jobs.Count) firstDue.Clear();
         var (since, lasting) = (new Dictionary<JobId, DateTimeOffset>(), new Dictionary<JobId, JobProblem>());
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
-        // Reading every job is bound by memory, so every second pass only follows the symptoms that are known.
+        // Scanning all jobs is memory-bound, so every second pass checks only the known symptoms.
         wasFullPass = !wasFullPass;
         var jobs = wasFullPass
             ? partition.Jobs.NotOnTime(now - times.Late, Horizon + times.Late)
@@ -91,7 +88,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) =>
         StoredReason.Display(JobViews.Of(job, open, attempt, partition, Now).Reason);
 
-    // A quarantined job has a finding of its own, and its schedule may throw.
+    // Quarantined jobs have their own finding, and their schedule may throw.
     private JobProblem? Check(JobState job)
     {
         try

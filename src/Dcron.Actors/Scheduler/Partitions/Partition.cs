@@ -14,14 +14,14 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>What a partition knows; changed only by <see cref="PartitionRound"/> and by recovery.</summary>
+/// <summary>The state of a partition. Only <see cref="PartitionRound"/> and recovery change it.</summary>
 internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int index = 0, PartitionOptions? options = null)
 {
     private long lastRevocation;
 
     public int Index { get; } = index;
 
-    /// <summary>The number of its first journal entry in this term; what was meant for the time before is none of its business.</summary>
+    /// <summary>Sequence number of its first journal entry in this term. Identifies messages meant for an earlier start, which are ignored.</summary>
     public long Began { get; set; }
 
     public DcronSettings Settings { get; } = settings;
@@ -42,58 +42,55 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public DueQueue Queue { get; } = new();
 
-    /// <summary>Attempts that their executor says run. Not durable: a ledger tells it again.</summary>
+    /// <summary>Start times of the attempts reported as running. Not durable, because ledgers restore it.</summary>
     public Dictionary<AttemptId, DateTimeOffset> Started { get; } = [];
 
-    /// <summary>
-    /// What the history is owed: attempts that ended without a known start, and skipped due times. Not journaled by
-    /// itself: it follows from the events, is kept in snapshots, and may be sent again after a recovery, which the history does not mind.
-    /// </summary>
+    /// <summary>Records that the history still needs: attempts that ended without a known start, and skipped due times. They are derived from events and kept in snapshots. Resending them after a recovery is harmless.</summary>
     public HistoryOutbox Outbox { get; } = new();
 
     public ClosedExecutions Closed { get; } = new();
 
     public DeletedJobs Deleted { get; } = new(settings.TrashMaxAge);
 
-    /// <summary>Ends that somebody outside of the cluster has yet to hear of.</summary>
+    /// <summary>Results that still need an external notification.</summary>
     public PendingNotifications Ends { get; } = new();
 
-    /// <summary>The number of the latest revocation of each attempt that is being revoked, so that an answer to an earlier one is known as such.</summary>
+    /// <summary>The latest revocation number of each attempt being revoked, to recognize answers to earlier revocations.</summary>
     public Dictionary<AttemptId, long> Revocations { get; } = [];
 
     /// <summary>When this scheduler took over.</summary>
     public DateTimeOffset Since { get; private set; } = DateTimeOffset.MinValue;
 
-    /// <summary>It has, or has had, a job that goes to the less busy nodes.</summary>
+    /// <summary>Whether the partition has, or has had, a job that is placed by load.</summary>
     public bool WantsLoads { get; private set; }
 
-    /// <summary>What is known of slots under limits.</summary>
+    /// <summary>Slot usage under concurrency limits.</summary>
     public SlotState Slots { get; } = new(settings.Limits);
 
     public HeldReplies Held { get; } = new();
 
-    /// <summary>What api nodes are told of the jobs.</summary>
+    /// <summary>The stream of job changes to API nodes.</summary>
     public JobFeed Feed { get; } = new(index);
 
-    /// <summary>All calendars, for the snapshot; null: there has never been one.</summary>
+    /// <summary>All calendars, for the snapshot. Null if there has never been one.</summary>
     public CalendarEntry? Calendars => Jobs.Calendars.Version == 0 ? null : CalendarEntry.Of(Jobs.Calendars);
 
-    /// <summary>A calendar that is about to be deleted, which no job may name any more; null: none is.</summary>
+    /// <summary>The calendar that is being deleted, if any. Jobs may not start using it.</summary>
     public CalendarId? ClosingCalendar { get; set; }
 
-    /// <summary>The pauses of a label's jobs or of all, as far as this partition has heard of them.</summary>
+    /// <summary>The latest pause rules that this partition has received.</summary>
     public PauseRules PauseRules { get; set; } = PauseRules.None;
 
-    /// <summary>What followers of the jobs are still owed.</summary>
+    /// <summary>Results that dependent jobs have not acknowledged yet.</summary>
     public UndeliveredEnds UndeliveredEnds { get; } = new();
 
-    /// <summary>What of the jobs waits for others.</summary>
+    /// <summary>The jobs that wait for their parents.</summary>
     public Inquiries Inquiries { get; } = new();
 
-    /// <summary>Which jobs run after which, in the whole cluster.</summary>
+    /// <summary>The dependents of each job in the whole cluster.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
-    /// <summary>Of each job that runs after others.</summary>
+    /// <summary>The parents of each dependent job of this partition.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents =>
         Jobs.All.Where(j => !j.Deleted && !j.Parents.IsEmpty).ToImmutableDictionary(j => j.Name, j => j.Parents);
 
@@ -111,15 +108,15 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public PresumedResults PresumedResults { get; } = new();
 
-    /// <summary>Processes that spoke of an attempt which they do not have, each told of once.</summary>
+    /// <summary>Processes that reported an attempt that they do not own, so that each case is logged once.</summary>
     public HashSet<(Incarnation On, AttemptId Attempt)> UnknownAttempts { get; } = [];
 
-    /// <summary>Jobs that are overdue only because no node could take them; a new node wakes them.</summary>
+    /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
     public HashSet<JobId> Waiting { get; } = [];
 
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(1);
 
-    // Work starts on whole seconds; planning half a second before one keeps out of its way.
+    // Attempts start on whole seconds, so planning is offset by half a second to avoid competing with them.
     private static readonly TimeSpan BesideStarts = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan NodesReportWithin = TimeSpan.FromSeconds(8);
@@ -142,12 +139,12 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         };
     }
 
-    /// <summary>Recovered, and from here on in charge.</summary>
+    /// <summary>Activates the partition after recovery.</summary>
     public void TakeOver(DateTimeOffset now)
     {
         Since = now;
         Roster.TakeOver(now);
-        // Beyond all that the partition has counted before, should it be started again within its term.
+        // Based on the clock, so that the numbers keep increasing if the partition restarts within a term.
         lastRevocation = now.UtcTicks;
         var context = Context(now);
         foreach (var job in Jobs.All)
@@ -166,15 +163,15 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
 
-    /// <summary>Until when the attempts of a process that is gone stay open for a successor to adopt; null: they do not.</summary>
+    /// <summary>Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.</summary>
     public DateTimeOffset? AwaitedUntil(Incarnation on) => UncertainNodes.Until(on) is { } until && ReturnGraces.Of(on) > TimeSpan.Zero ? until : null;
 
-    /// <summary>The journal entry for these events, with what has to be durable no later than they are.</summary>
+    /// <summary>Builds the journal entry for the events, including the state that must be durable no later than they are.</summary>
     public PartitionEvents NewEntry(ImmutableArray<JobEvent> events) =>
         new(events) { Roster = Roster.TakeUnsaved(), Adopting = ReturnGraces.TakeUnsaved(), OwesEnds = Settings.Notifies };
 
-    /// <summary>Applies one journal entry during recovery, and notes what the history may not have been told.</summary>
-    /// <param name="followsGap">The journal lacks entries before this one: what builds on them is left out, so that all else goes on.</param>
+    /// <summary>Replays one journal entry, and queues the records that the history may have missed.</summary>
+    /// <param name="followsGap">True if earlier entries are missing. Events that depend on them are skipped, so that recovery can continue.</param>
     public void Recover(PartitionEvents entry, bool followsGap = false)
     {
         Roster.Recover(entry.Roster);
@@ -237,7 +234,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         };
     }
 
-    /// <summary>What is due next of all jobs here; null: nothing within a minute.</summary>
+    /// <summary>The partition's next due time. Null if nothing is due within a minute.</summary>
     public ExpectedDue? Expected(DateTimeOffset now)
     {
         if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null) return null;

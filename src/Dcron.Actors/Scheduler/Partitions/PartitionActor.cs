@@ -21,17 +21,13 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// One part of the jobs, and the only writer of their events. Created by the scheduler, one per partition, behind a supervisor that starts
-/// it again from the journal for as long as it takes when a write fails. Works in rounds: while one journal write is in flight it collects
-/// what comes, and the next write takes all of it. Nothing is ordered, answered or published before it is durable.
-/// </summary>
+/// <summary>Owns one partition of the jobs and is the only writer of their events. Its supervisor restarts it from the journal after each failed write. It works in rounds: messages that arrive during a journal write are batched into the next one. No order, reply or update is sent before it is durable.</summary>
 internal sealed class PartitionActor : UntypedPersistentActor
 {
-    /// <summary>Events in one journal entry, so that an entry stays well below what a store takes at once.</summary>
+    /// <summary>Keeps a journal entry well below the stores' size limits.</summary>
     private const int MaxEventsInEntry = 4000;
 
-    /// <summary>Updates in one message, so that it stays well below the frame size of remoting.</summary>
+    /// <summary>Keeps a message well below the remoting frame size.</summary>
     private const int MaxUpdates = 2000;
 
     private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
@@ -82,7 +78,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         base.PostStop();
     }
 
-    // What was refused is not in the journal, and its round would wait for it for ever: start again from what is there.
+    // The round would wait forever for a rejected entry, so restart from the journal.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         Context.GetLogger().Error(cause, "Partition {0}: the journal rejected entry {1}; restarting without it.", index, sequenceNr);
@@ -91,11 +87,11 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        // A new writer begins with its term, after whatever the journal has discarded of an old one.
+        // A jump in sequence numbers before a TermEntered is no gap: the journal may have discarded the old writer's entries.
         replayed = (LastSequenceNr, replayed.HasGap || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayed.Through + 1));
         switch (message)
         {
-            // Where it begins with a snapshot of the next term it never comes to see that term's first entry.
+            // Recovery from a later term's snapshot skips that term's TermEntered, so check the term here too.
             case SnapshotOffer { Snapshot: PartitionSnapshot { Term: var taken } } when taken > term: throw IsOver(taken);
             case SnapshotOffer { Snapshot: PartitionSnapshot snapshot } offer:
                 partition.Recover(snapshot);
@@ -123,7 +119,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private InvalidOperationException IsOver(long next) => new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
 
-    // The first write of a term: from here on the old scheduler's next write to this partition fails, for its number is taken.
+    // The first write of a term fences the old scheduler, whose next write finds its sequence number taken.
     private void Enter() => Persist(new TermEntered(term), _ =>
     {
         (up, partition.Began) = (true, LastSequenceNr);
@@ -168,7 +164,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         }
     }
 
-    // Until the history has all of an execution, whoever shows it has to be told that a part is missing there.
+    // Checks whether the history has all attempts of recent executions. Until it does, API nodes must know that its record is partial.
     private void AskHistory(DateTimeOffset now)
     {
         foreach (var id in partition.Closed.TakeAsks(now))
@@ -190,7 +186,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         AskRound();
     }
 
-    // Whatever is in the mailbox by now comes before this message, and so into the same round.
+    // Messages already in the mailbox precede StartRound, and so join the same round.
     private void AskRound()
     {
         if (!up || !followersKnown || awaitsStoreCheck || awaitsPauses || inFlight is not null || roundAsked) return;
@@ -244,7 +240,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         });
     }
 
-    // No answer is the answer of one that waits for the journal.
+    // Does not answer while a journal write is stuck, so that the watchdog detects it.
     private void Answer(AskBeat asked)
     {
         var now = clock.Now();
@@ -261,7 +257,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void Conclude(PartitionRound round)
     {
-        // Before the answers: a client that has its answer may at once ask the scheduler for what is possible only since then.
+        // Send these before the replies: a client may follow up at once with a request that depends on them.
         foreach (var message in round.ToScheduler) scheduler.Tell(message);
         var updates = round.Conclude(Self);
         if (round.Slots is { } slots) scheduler.Tell(slots);
@@ -294,7 +290,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         scheduler.Tell(new LoadsWanted());
     }
 
-    // Two snapshots are kept, and the events since the older one: should the newer be torn, nothing is lost.
+    // Keep two snapshots and the events since the older one, so that a corrupt newer snapshot loses nothing.
     private void DeleteOld(long saved)
     {
         if (previousSnapshot > 0)
@@ -311,6 +307,6 @@ internal sealed class PartitionActor : UntypedPersistentActor
         public static readonly StartRound Instance = new();
     }
 
-    /// <param name="Range">What the history has of the execution's due time; null: it did not answer.</param>
+    /// <param name="Range">The history's records for the execution's due time. Null if it did not answer.</param>
     private sealed record Recorded(ExecutionId Execution, RecordedRange? Range) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -4,9 +4,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>What a partition needs besides the settings. The host gives the services, and the scheduler adds the rest in each term.</summary>
-/// <param name="Formats">Whether the store may get what an earlier release cannot read. Null: it may.</param>
-/// <param name="Traces">Null: no execution is traced.</param>
+/// <summary>A partition's dependencies besides the settings. The host supplies the services, and the scheduler adds the rest in each term.</summary>
+/// <param name="Formats">Decides whether formats that older releases cannot read may be written. If null, they may.</param>
+/// <param name="Traces">Null if tracing is disabled.</param>
 /// <param name="Rollback">The latest known store rollback.</param>
 /// <param name="StartsPaused">The term begins with a pause of all jobs.</param>
 /// <param name="ReportsSetbacks">Whether a feature accepts <see cref="JobsToEvaluate"/>.</param>

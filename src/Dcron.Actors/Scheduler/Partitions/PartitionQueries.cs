@@ -4,7 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>How a partition answers what clients ask of it.</summary>
+/// <summary>Answers client queries from a partition's state.</summary>
 internal static class PartitionQueries
 {
     public static object AnswerIn(this FindJob query, Partition partition, DateTimeOffset now)
@@ -44,5 +44,5 @@ internal static class PartitionQueries
     }
 }
 
-/// <summary>A question of a client, answered from durable state.</summary>
+/// <summary>A client query, answered from durable state.</summary>
 internal sealed record PartitionQuery(Func<Partition, DateTimeOffset, object> Answer, IActorRef Asker);

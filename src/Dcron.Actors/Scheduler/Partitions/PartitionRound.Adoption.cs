@@ -7,7 +7,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// Nodes whose commands outlive their process: how long their attempts are awaited, and which adopted commands must not go on.
+// Adoption: how long to await attempts whose commands outlive their process, and which adopted commands to stop.
 internal sealed partial class PartitionRound
 {
     private bool isEndingWait;
@@ -26,7 +26,7 @@ internal sealed partial class PartitionRound
         }
     }
 
-    // Nobody would take the result of such a command, and the next run of its job may have started.
+    // Stops adopted commands without an open attempt: their result would be ignored, and the job's next run may have started.
     private void CutOffUnwanted(NodeReady ready)
     {
         foreach (var entry in ready.Entries.Where(e => e is { Adopted: true, Phase: LedgerPhase.Running }))
@@ -37,7 +37,7 @@ internal sealed partial class PartitionRound
         }
     }
 
-    // An operator says that these nodes will not return. One that still takes work has returned meanwhile, or will be restarted and adopt.
+    // An operator declared that these nodes will not return. Skip eligible ones: they have returned, or will adopt their commands after a restart.
     private void Take(DownNodes down)
     {
         foreach (var record in partition.ReturnGraces.OfNodes(down.Nodes))
@@ -45,7 +45,7 @@ internal sealed partial class PartitionRound
             if (partition.Nodes.IsEligible(record.Supervisor)) continue;
             if (partition.UncertainNodes.IsAbout(record.Process)) partition.Options.ReturnGraceLog.Downed(partition.Log, record);
             partition.ReturnGraces.Withdraw(record);
-            // The end of its successor would no longer lead to it.
+            // After the withdrawal, the successor's departure would no longer settle this process, so settle it now.
             if (record.Supervisor != record.Process) Take(new NodeGone(record.Process));
             partition.UncertainNodes.Expire(record.Process, now);
         }

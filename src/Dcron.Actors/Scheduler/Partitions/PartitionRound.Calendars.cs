@@ -11,14 +11,14 @@ internal sealed partial class PartitionRound
 
     private readonly CalendarCatalogue calendarsBefore = partition.Jobs.Calendars;
 
-    /// <summary>To be persisted after the events: should it be missing, the calendars are told again, and what the events changed is not changed twice.</summary>
+    /// <summary>Persisted after the events. If it is lost, the calendars are resent, and applying them again is idempotent.</summary>
     public CalendarEntry? Calendars { get; private set; }
 
     private void Take(CalendarsUpdate told)
     {
         partition.ClosingCalendar = null;
         if (told.Catalogue.Version > partition.Jobs.Calendars.Version) ChangeTo(told);
-        // Also where it is told again: what the first time took back may not be answered yet.
+        // Wait on a repeated update too: the revocations of the first one may still be unconfirmed.
         var revoking = partition.Jobs.All.Where(job => job.Revoking).Select(job => job.Name).ToList();
         replies.Add(_ => partition.Held.Hold(
             revoking,
