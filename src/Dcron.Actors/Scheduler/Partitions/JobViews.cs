@@ -88,16 +88,21 @@ internal static class JobViews
             _ => throw new InvalidOperationException($"Unknown attempt phase {attempt.Phase}."),
         };
         var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking ? partition.AwaitedUntil(attempt.On) : null;
-        var reason = awaited is { } until ? $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}" : waits ?? (
-            attempt.Phase == AttemptPhase.Unplaced ? PendingPlacement.Why(job, partition.Context(now), open, attempt)
-            : attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAbout(attempt.On) ? InDoubt
-            : job.Definition.IsLocal && !attempt.IsOver && !partition.Crontabs.HasDeclared(attempt.Id.Node) ? Unreported
-            : "");
         return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
         {
-            Reason = reason,
+            Reason = GetReason(),
             PlannedAt = attempt.PlannedAt,
             AwaitedUntil = awaited,
         };
+
+        string GetReason()
+        {
+            if (awaited is { } until) return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}";
+            if (waits is not null) return waits;
+            if (attempt.Phase == AttemptPhase.Unplaced) return PendingPlacement.Why(job, partition.Context(now), open, attempt);
+            if (attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAbout(attempt.On)) return InDoubt;
+            if (job.Definition.IsLocal && !attempt.IsOver && !partition.Crontabs.HasDeclared(attempt.Id.Node)) return Unreported;
+            return "";
+        }
     }
 }

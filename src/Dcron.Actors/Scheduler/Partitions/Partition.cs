@@ -155,9 +155,12 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     }
 
     /// <summary>The nodes that may still start what a pause, an edit or a delete has stopped.</summary>
-    public IEnumerable<string> Unconfirmed(JobState? job) => Crontabs.UnconfirmedPause(job) is { } node ? [node]
-        : job is not { Revoking: true } ? []
-        : job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Revoking).Select(attempt => attempt.Id.Node);
+    public IEnumerable<string> Unconfirmed(JobState? job)
+    {
+        if (Crontabs.UnconfirmedPause(job) is { } node) return [node];
+        if (job is not { Revoking: true }) return [];
+        return job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Revoking).Select(attempt => attempt.Id.Node);
+    }
 
     public long NextRevocation() => ++lastRevocation;
 
@@ -239,7 +242,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     {
         if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null) return null;
         if (job.CooldownUntil is { } until && job.NextDue < until) return null;
-        return job.NextDue is { } due && due < now + Soon && job.Definition.WhyExcluded(due) is null ? new ExpectedDue(id, due, job.Definition.Schedule.Text, job.Definition.Schedule.TimeZone) : null;
+        if (job.NextDue is not { } due || due >= now + Soon || job.Definition.WhyExcluded(due) is not null) return null;
+        return new ExpectedDue(id, due, job.Definition.Schedule.Text, job.Definition.Schedule.TimeZone);
     }
 
     public WorkSample SampleWork(DateTimeOffset now)
