@@ -9,10 +9,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Keeps the pauses of a label's jobs and of all jobs, and ends those whose time has come. What it has recorded it tells to every partition
-/// until each has recorded it too; whoever asked is answered when they have and nothing that was armed can start any more.
-/// </summary>
+/// <summary>Stores the pauses of labels and of all jobs, and lifts expired ones. It resends each change until every partition has persisted it, and replies once the affected armed attempts are revoked.</summary>
 internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
     : ClusterStateActor("pauses", term, clock, factsFrom: scheduler)
 {
@@ -38,7 +35,7 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
     protected override void Enter()
     {
         SaveState(rules);
-        // The initial pause is recorded before the partitions hear any rules. The scheduler gets the answer.
+        // The initial pause is persisted before the partitions receive any rules. The scheduler gets the answer.
         if (Facts.InitialPause is not { } asked) TellAll();
         else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing) Answer(scheduler, JobChange.None, existing);
         else Set(asked, scheduler);
@@ -90,7 +87,7 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
         Answer(asker, change, rule);
     });
 
-    // Also where nothing changed: the request may repeat one whose revocations are not answered yet.
+    // Wait even if nothing changed: the request may be a retry of one whose revocations are still unconfirmed.
     private void Answer(IActorRef asker, JobChange change, PauseRule? rule)
     {
         TellAll();

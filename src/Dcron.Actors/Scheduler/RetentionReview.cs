@@ -8,10 +8,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Has the history trim jobs that write nothing, since it learns a job's limits only from its records. A job is reviewed after an edit,
-/// and once a day while it is idle. Nothing is stored: what a failover interrupts is done the next day.
-/// </summary>
+/// <summary>Makes the history trim idle jobs, because it otherwise learns a job's retention limits only from new records. A job is reviewed after an edit, and daily while it is idle. Nothing is stored: a review that a failover interrupts happens the next day.</summary>
 internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanTell history, TimeProvider clock) : UntypedActor
 {
     private const int MinutesPerDay = 24 * 60;
@@ -26,7 +23,7 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
         return Props.Create(() => new RetentionReview(term.Partitions, history, term.Clock));
     });
 
-    /// <summary>Whether the job's turn came after one instant and through another. Its name spreads the daily turns.</summary>
+    /// <summary>Whether the job's review falls in (after, through]. A hash of the name spreads the daily reviews over the day.</summary>
     internal static bool IsDue(JobState job, DateTimeOffset after, DateTimeOffset through)
     {
         if (job.Deleted || job.Last.IsEmpty) return false;

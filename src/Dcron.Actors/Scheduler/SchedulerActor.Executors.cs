@@ -7,20 +7,20 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-// One link for each executor. Gossip says which members are executors, and the executor registry says the same of linked ones.
+// Keeps one link per executor. Member executors come from gossip, and linked ones from the executor registry.
 internal sealed partial class SchedulerActor
 {
     private readonly Dictionary<Incarnation, IActorRef> linked = [];
     private readonly HashSet<Incarnation> linkedThatAnswered = [];
 
-    /// <summary>Null: it has not been read yet, and nobody can be called gone.</summary>
+    /// <summary>Null until it has been read. No executor may be declared gone before that.</summary>
     private ExecutorRegistry? registry;
 
     // Each member with role executor has a link, from when it is up until it is removed.
     private void OnMember(ClusterEvent.IMemberEvent e)
     {
         var member = e.Member;
-        // Who asks for the list of nodes asks the directory of a scheduler node.
+        // The directories of scheduler nodes serve the node list, so they need the drains.
         if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
             Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(state.Drains);
         if (!member.HasRole(NodeRoles.Executor)) return;
@@ -30,7 +30,7 @@ internal sealed partial class SchedulerActor
                 LinkTo(member);
                 break;
             case ClusterEvent.MemberLeft or ClusterEvent.MemberExited:
-                // A scheduler that takes over finds it leaving already, and still has to hear how its work ended.
+                // A new scheduler may find the member already leaving, and still needs its results.
                 LinkTo(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
                 break;
             case ClusterEvent.MemberRemoved:
@@ -55,7 +55,7 @@ internal sealed partial class SchedulerActor
 
     private void OnNodeReady(NodeReady ready)
     {
-        // An executor that is asked again within this term has heard of it, and that says nothing of what was before.
+        // An executor that reconnects within this term reports the current term, which says nothing about earlier ones.
         if (ready.PreviousTerm < state.Term) start.NoteTerm(ready.PreviousTerm);
         if (linked.ContainsKey(ready.Node.Incarnation)) linkedThatAnswered.Add(ready.Node.Incarnation);
         start.NoteNode();
@@ -91,7 +91,7 @@ internal sealed partial class SchedulerActor
         {
             if (routed.Hub is null) return;
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
-            // Not by an expression, which costs more for each of thousands.
+            // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
             linked[node.Incarnation] = link = Context.ActorOf(Props.Create<ExecutorLink>(state.Term, node, routed.Hub, partitions, clock));
         }
 

@@ -7,7 +7,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Scheduler;
 
-// Saving and deleting jobs: what has to be checked or recorded before a partition gets the command.
+// The checks and journal writes that precede routing a put or delete to a partition.
 internal sealed partial class SchedulerActor
 {
     private void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
@@ -29,7 +29,7 @@ internal sealed partial class SchedulerActor
         else Reserve(put, after, asker);
     }
 
-    // The partitions of its parents, and the journal, know of it before it is saved.
+    // The parents' partitions and the journal must know the dependency before the job is saved.
     private void Reserve(JobCommand.Put put, AfterSchedule after, IActorRef asker)
     {
         RefuseOvertaken(put.Job);
@@ -55,14 +55,14 @@ internal sealed partial class SchedulerActor
         Route(command.Job, new Asked(command, asker));
     }
 
-    // A definition that still waits is older than this command, and must not undo it later.
+    // A waiting put is older than this command, and must not undo it later.
     private void RefuseOvertaken(JobId job)
     {
         foreach (var (asker, reply) in puts.TakeOvertaken(job)) asker.Tell(reply);
     }
 
-    /// <summary>A job that release 0.2.0 cannot read needs format 3. True: the request is refused, or waits for the store's upgrade.</summary>
-    /// <param name="mayWait">False: it has waited for one attempt to upgrade the store, and its client would not wait for more.</param>
+    /// <summary>A job that release 0.2.0 cannot read needs format 3. Returns true if the request is refused or waits for the store's upgrade.</summary>
+    /// <param name="mayWait">False if the request has already waited for one upgrade attempt, because its client would not wait longer.</param>
     private bool HoldForFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
         if (options.Formats is not { } gate || JobFormats.Format3Feature(put.Definition) is not { } feature) return false;

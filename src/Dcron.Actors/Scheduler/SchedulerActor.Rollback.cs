@@ -13,7 +13,7 @@ internal sealed partial class SchedulerActor
     // Requested from the pause actor, also after its restart, until every partition has recorded it.
     private SetPause? initialPause;
 
-    /// <summary>The rollback that the new term records; null: there has never been one.</summary>
+    /// <summary>The rollback that the new term records. Null if there has never been one.</summary>
     private StoreRollback? ReadRollback(DateTimeOffset now)
     {
         var known = state.Terms.Select(term => term.Rollback).OfType<StoreRollback>().MaxBy(rollback => rollback.At);

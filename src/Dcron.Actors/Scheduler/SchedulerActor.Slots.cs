@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 
-// Concurrency limits. Those of this node apply, whatever the standbys have.
+// Concurrency limits. The active node's configuration applies, regardless of the standbys'.
 internal sealed partial class SchedulerActor
 {
     private readonly SlotMeters meters = new();
@@ -13,7 +13,7 @@ internal sealed partial class SchedulerActor
     private SlotGrants? grants;
     private IDisposable? limitReloads;
 
-    // Made at its first use: then the journal has said how many partitions there are.
+    // Created lazily, because the partition count is known only after recovery.
     private SlotGrants Slots => grants ??= new SlotGrants(limits, state.Partitions);
 
     private void FollowLimits()

@@ -19,11 +19,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The one scheduler of the cluster: a singleton on the oldest node with role scheduler, behind a supervisor that starts it again when its
-/// journal fails. Begins a term, supervises the partitions, one link per executor and its features, and routes what clients ask. Owns the term
-/// and the number of partitions; when it dies, the next one begins a higher term and its partitions recover from the journal.
-/// </summary>
+/// <summary>The active scheduler: a cluster singleton on the oldest scheduler node, which its supervisor restarts when its journal fails. It begins a term, supervises the partitions, executor links and features, and routes client requests. It owns the term and the partition count. Its successor begins a higher term and recovers the partitions from the journal.</summary>
 internal sealed partial class SchedulerActor : UntypedPersistentActor
 {
     private readonly DcronSettings settings;
@@ -66,7 +62,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private DateTimeOffset Since => state.Terms[^1].At;
 
-    // One warrant after the term began: whoever is no member by then, and left before it, can start nothing any more.
+    // One lease period into the term, executors that left before it can no longer start anything.
     private DateTimeOffset KnownAt => Since + settings.Warrant;
 
     private SchedulerFacts Facts => new(list, registry ?? ExecutorRegistry.Empty, initialPause);
@@ -81,7 +77,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         base.PostStop();
     }
 
-    // Without its entry the term has not begun, and nothing would ever begin it.
+    // A rejected entry may be the one that begins the term, and only a restart retries it.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         log.Error(cause, "Scheduler: the journal rejected entry {0}; restarting.", sequenceNr);
@@ -100,7 +96,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         }
     }
 
-    // A node that slept may not have heard yet that another schedules. The journal would let it begin a term all the same, and so end that one's.
+    // A node that was suspended may not know that another scheduler is active. The journal would still let it begin a term, which would fence that scheduler.
     private void AskWhetherItBelongs()
     {
         if (settings.KeepsList) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new AskBelongs());
@@ -117,7 +113,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private void BeginTerm()
     {
-        // Whether any process of this cluster has lived under an earlier term tells a takeover from a start of the whole cluster.
+        // A process that has seen an earlier term distinguishes a failover from a start of the whole cluster.
         Directory.Tell(new AskTerm());
         var now = clock.Now();
         if (state.Partitions == 0) Persist(new ClusterCreated(settings.Partitions, now), e => state.Apply(e));
@@ -161,7 +157,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         var current = settings with { Limits = limits };
         var props = Props.Create(() => new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock));
         var partition = Context.ActorOf(props.Supervised(), $"partition-{index}");
-        // Before it hears of any node.
+        // The partition must know the drains before it learns of any node.
         partition.Tell(state.Drains);
         return partition;
     }
@@ -234,7 +230,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case NodesShown m: TellPartitions(new NodeLoads(m.Nodes)); break;
             case TermKnown m: start.NoteTerm(m.Term); Directory.Tell(new TermKnown(state.Term)); break;
 
-            // By the clock, and from the journal.
+            // Timers and journal events.
             case Wake: OnWake(); break;
             case FormatDecided: RetryPuts(mayWait: false); break;
             case AskBeat m: Sender.Tell(new BeatTaken(m.Index, m.Number, null)); GrantSlots(); break;
@@ -307,7 +303,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         TellFollowers();
         if (follows.All is { } known) partition.Tell(known);
         if (follows.IsComplete) RetryPuts(mayWait: true);
-        // A partition that is started again has missed what was said meanwhile.
+        // A restarted partition has missed earlier messages.
         if (settings.TakesLinks && registry is { } linkedOnes) partition.Tell(Awaited(linkedOnes));
         foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
         features.Forward(up);

@@ -7,7 +7,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// Keeps the jobs of watched crontab lines in line with what their nodes report.
+// Synchronizes the jobs of watched crontab lines with their nodes' reports.
 internal sealed partial class PartitionRound
 {
     private static readonly TimeSpan NodesDeclareWithin = TimeSpan.FromSeconds(10);
@@ -32,7 +32,7 @@ internal sealed partial class PartitionRound
         if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.IsAnsweredFor(node.Incarnation)) return CrontabAnswers.Rejection(report);
         if (report.Declaration is { } declaration)
         {
-            // An earlier release would take a mirror for an ordinary job, and run it on any node.
+            // An older release would treat a mirror as an ordinary job and run it on any node.
             if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryPass(StoreFormat.V3))
                 return CrontabAnswers.Rejection(report, gate.HoldersOf(StoreFormat.V3));
             Declare(new WatchingNode(node, declaration, job => job.PartitionOf(reported.Partitions) == partition.Index));
@@ -49,7 +49,7 @@ internal sealed partial class PartitionRound
 
     private void Declare(WatchingNode node)
     {
-        // A node that was alone with an imported line must stop yielding to it.
+        // If one other node had the line and deferred to an imported job, it must stop deferring.
         foreach (var line in node.Declaration.Lines)
         {
             if (ImportedLines.KeyOf(line.Job) is { } key && Crontabs.OrdinaryJobsLike(key).Count > 0 && Crontabs.NodesWith(key) is { Count: 1 } alone)
@@ -86,7 +86,7 @@ internal sealed partial class PartitionRound
         }
     }
 
-    // A node cannot tell a job's own pause from a drain or a rule. Those two apply to a new job anyway, and must end with their cause.
+    // A node cannot distinguish a job's own pause from a drain or a pause rule. Exclude those two: they apply to a new job anyway, and must end with their cause.
     private Pause? OwnPause(WatchingNode node, DeclaredLine line) => line.Pause switch
     {
         { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
@@ -94,7 +94,7 @@ internal sealed partial class PartitionRound
         var own => own,
     };
 
-    // Only a complete report has the runs that are unfinished, and only an unchanged line has the schedule that they came from.
+    // Gaps can be found only in a complete report, which includes unfinished runs, and only for unchanged lines, whose schedule produced those runs.
     private List<SkipRecord> GapsIn(WatchingNode node, CrontabReport report)
     {
         var skips = report.Results.Skips.ToLookup(skip => skip.Job);
@@ -109,7 +109,7 @@ internal sealed partial class PartitionRound
         ];
     }
 
-    /// <summary>The node resets all its plain lines, and their mirrors follow its next report. Null: the job is none of a suspended node.</summary>
+    /// <summary>Asks the node to reset the clock of all its per-node lines. The mirrors follow with its next report. Null unless the command resets a job of a suspended node.</summary>
     private JobReply.Accepted? AskToResetClock(JobCommand command)
     {
         if (command is not JobCommand.ResetClock || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job) return null;
@@ -128,7 +128,7 @@ internal sealed partial class PartitionRound
         if (!partition.HasStarted(attempt.Id)) NoteStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
     }
 
-    // Whatever it watched before, for example until cron was reinstalled, is gone.
+    // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
     private void DropCrontabsOf(NodeInfo node)
     {
         if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.IsAnsweredFor(node.Incarnation)) return;
@@ -161,7 +161,7 @@ internal sealed partial class PartitionRound
 
         if (current is null) Create(elected);
         else Define(elected, now);
-        // Each of them reports whether its version is the active one.
+        // Each node must report whether its variant is the active one.
         if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
             foreach (var node in holders.Keys) AskToSync(Crontabs.Find(node));
         if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest)) Crontabs.Contested.Add(id);
@@ -175,7 +175,7 @@ internal sealed partial class PartitionRound
         Define(onceLine, since, declared.Select(one => OwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null));
     }
 
-    /// <summary>Creates or updates the job of a line. A line that returns gets its pause back.</summary>
+    /// <summary>Creates or updates the job of a line. A line that reappears gets its pause back.</summary>
     public void Define(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
@@ -189,7 +189,7 @@ internal sealed partial class PartitionRound
 
     private bool IsMirrorOn(string node, JobId id) => partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
-    /// <summary>After the messages: repeats contested elections, and moves the jobs of nodes that are long gone to the trash.</summary>
+    /// <summary>Runs after the round's messages. Repeats contested elections, and moves the jobs of long-absent nodes to the trash.</summary>
     public void ReviewCrontabs()
     {
         if (Crontabs.Contested.Count > 0)
@@ -202,7 +202,7 @@ internal sealed partial class PartitionRound
         foreach (var (id, since) in Crontabs.AbsentSince.Where(absent => before.ContainsKey(absent.Key))) RemoveIfAbandoned(partition.Jobs.Find(id)!, since);
     }
 
-    // A failover forgets since when a node is absent, but a mirror's first unreported due time shows it.
+    // A failover resets the absence time, but a mirror's first unreported due time still shows it.
     private void RemoveIfAbandoned(JobState job, DateTimeOffset absentSince)
     {
         var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;

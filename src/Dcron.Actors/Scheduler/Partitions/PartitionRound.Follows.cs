@@ -8,14 +8,14 @@ internal sealed partial class PartitionRound
 {
     private readonly List<object> toScheduler = [];
 
-    /// <summary>What the scheduler, or by its way another partition, is to hear once the events are durable.</summary>
+    /// <summary>Messages for the scheduler, or for other partitions through it, to send once the events are durable.</summary>
     public IReadOnlyList<object> ToScheduler => toScheduler;
 
     private void Take(ParentEnds told)
     {
-        // What is quarantined is told again until somebody has changed it.
+        // Do not acknowledge for a quarantined job, so that the results are resent until it is updated.
         if (partition.Quarantine.FaultOf(told.Follower) is not null) return;
-        // A follower that is gone is told nothing more; one whose rules fail is not said to have heard.
+        // Acknowledge for a job that no longer exists, but not for one whose rules throw.
         var heard = partition.Jobs.Find(told.Follower) is null;
         if (!heard)
         {

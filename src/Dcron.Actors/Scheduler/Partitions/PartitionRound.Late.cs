@@ -7,12 +7,12 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// Results that come too late, or from a process that no longer has the attempt, do not affect scheduling; the log names them.
+// Results that are late, or come from a process that does not own the attempt, are logged and do not affect scheduling.
 internal sealed partial class PartitionRound
 {
     private const int MaxUnknownAttempts = 1000;
 
-    /// <summary>Whether this process may speak of an open attempt: it has it, or answers for the process that had it.</summary>
+    /// <summary>Whether the process owns the attempt or is the successor of its owner.</summary>
     private bool MaySpeakOf(Incarnation on, OpenAttempt attempt, AttemptResult? result)
     {
         if (attempt.On == on || partition.Nodes.AnswersFor(on, attempt.On)) return true;
@@ -43,7 +43,7 @@ internal sealed partial class PartitionRound
             return;
         }
 
-        // A scheduler that is behind hears the same again and again.
+        // Duplicates are normal while the scheduler lags, because executors resend.
         partition.Log.Debug(
             "Ignoring a duplicate or unexpected result for attempt {0}: node {1} (incarnation {2}) reported {3}.", id, id.Node, on, result.Outcome);
     }
@@ -53,7 +53,7 @@ internal sealed partial class PartitionRound
         if (partition.PresumedResults.Take(id) is { } given) return given;
         if (partition.Jobs.Find(id.Execution.Job) is not { } job) return null;
         if (FindOpen(id) is { Result: { } result }) return result;
-        // After a takeover only this is left of it.
+        // After a failover, only the job's recent outcomes remain.
         return job.Last.FirstOrDefault(l => l.Execution == id.Execution) is { Outcome: Outcome.Lost } last ? new AttemptResult(last.Outcome, null, last.Reason, null, last.At) : null;
     }
 

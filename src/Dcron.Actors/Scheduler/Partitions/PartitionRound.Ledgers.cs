@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// What an executor's ledger says, put beside what is planned there.
+// Reconciles an executor's ledger with the attempts planned on it.
 internal sealed partial class PartitionRound
 {
     private void Reconcile(JobState job, OpenAttempt attempt, LedgerEntry? entry)
@@ -39,8 +39,7 @@ internal sealed partial class PartitionRound
         }
     }
 
-    // What it holds armed and no job has open was given up by a scheduler before this one. Said before anything is armed there: the same
-    // attempt may be planned again.
+    // Disarms attempts that an earlier scheduler abandoned. This must precede any arm order, because the same attempt may be planned again.
     private void DisarmForgotten(NodeReady ready)
     {
         foreach (var entry in ready.Entries.Where(e => e.Phase == LedgerPhase.Armed))

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound
 {
-    /// <summary>Decides what a message asks for. False: it is none for a partition.</summary>
+    /// <summary>Handles a message. Returns false for an unknown type.</summary>
     public bool Take(object message)
     {
         switch (message)
@@ -28,12 +28,12 @@ internal sealed partial class PartitionRound
             case ClusterStarted m: Take(m); break;
             case CalendarsUpdate m: Take(m); break;
             case AskCalendarUsers m: Take(m); break;
-            case SlotsGranted m when m.Began != partition.Began: break; // it came while this partition was away
+            case SlotsGranted m when m.Began != partition.Began: break; // granted before this partition restarted
             case SlotsGranted m: Take(m); break;
             case LimitsChanged m: Take(m); break;
             case FollowPauses m: Take(m); break;
             case FiringAlerts m: m.ApplyTo(partition); break;
-            // Answered at the end of the round, so that it sees nothing that is not durable.
+            // Answered at the end of the round, so that it sees only durable state.
             case PartitionQuery m: replies.Add(self => m.Asker.Tell(AnswerLimit.For(m.Asker, m.Answer(partition, now), partition.Log), self)); break;
             default: return false;
         }

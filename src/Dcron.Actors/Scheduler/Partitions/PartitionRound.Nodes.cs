@@ -6,7 +6,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound
 {
-    /// <summary>While more executors are about to report, what waits for one is looked at each second, and not in each round.</summary>
+    /// <summary>While more executors than this have yet to report, jobs waiting for a node are retried every second instead of in every round.</summary>
     private const int FewNodes = 50;
 
     private bool hasNewNodes;
@@ -26,7 +26,7 @@ internal sealed partial class PartitionRound
 
     private void Take(NodeLeaving leaving)
     {
-        // A node that somebody has taken out of work is missed by nobody when it stops.
+        // A drained node is expected to stop, so jobs do not wait for its return.
         if (partition.Nodes.Working(leaving.On) is { } node) partition.Stopped.Stops(node, now);
         MakeUnavailable(leaving.On, NodeStanding.Draining);
         ForJobsOn(leaving.On, d => Results.NodeLeaving(d, leaving.On));
@@ -43,7 +43,7 @@ internal sealed partial class PartitionRound
             AskToSync(Crontabs.Find(on));
         }
 
-        // There may be a node again for what waits for one.
+        // An undrained node may be able to run the waiting jobs.
         if (changed.Count > 0) TakeDue([.. partition.Waiting]);
     }
 
@@ -55,7 +55,7 @@ internal sealed partial class PartitionRound
     private void Take(NodeGone gone)
     {
         ForgetCrontabsOf(gone.On);
-        // Otherwise its node has come back and answers for it.
+        // If the node has returned, its new process reports on these attempts.
         if (!partition.Nodes.IsAnsweredFor(gone.On)) Settle(gone);
         foreach (var earlier in partition.ReturnGraces.InheritedBy(gone.On).ToList())
         {
@@ -78,7 +78,7 @@ internal sealed partial class PartitionRound
         foreach (var predecessor in predecessors) Take(new NodeGone(predecessor, gone.StoppedBy));
     }
 
-    /// <summary>After the messages. Nodes that have come get what waited; what is in doubt on those that did not come back is lost.</summary>
+    /// <summary>Runs after the round's messages. Plans waiting jobs on new nodes, and marks attempts as lost if their node did not return in time.</summary>
     public void TakeDoubts()
     {
         if (hasNewNodes && !(context.AwaitsNodes && partition.Nodes.Awaited > FewNodes)) TakeDue([.. partition.Waiting]);
@@ -90,7 +90,7 @@ internal sealed partial class PartitionRound
         var gone = partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts)
             .Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking && !known.Members.Contains(a.On)).Select(a => a.On).ToHashSet();
         gone.Remove(Incarnation.Local);
-        // A successor that has not reported to this scheduler yet may still supervise their commands. They are gone when it is.
+        // A successor that has not reported to this scheduler yet may still supervise their commands, so they are settled when it is gone.
         gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.SupervisorOf(process)));
         foreach (var incarnation in gone) Take(known.List?.IsFree(incarnation) != false ? new NodeGone(incarnation) : NodeGone.WithoutWord(incarnation));
     }
@@ -111,7 +111,7 @@ internal sealed partial class PartitionRound
     {
         foreach (var job in ByNode.On(on))
         {
-            // What it waits for may be another thing now.
+            // The job's displayed waiting reason may have changed.
             partition.Feed.Note(job.Name);
             Decide(job.Name, before => Ruled(before, rule));
         }
@@ -119,7 +119,7 @@ internal sealed partial class PartitionRound
 
     private bool HasOpenOn(Incarnation on) => ByNode.On(on).Count > 0;
 
-    // The next decision of this round sees what this one has placed.
+    // Makes this decision's placements visible to the round's next decision.
     private void SeeLoads()
     {
         partition.Nodes.Recount();

@@ -6,10 +6,10 @@ namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound
 {
-    /// <summary>Rules to persist after the events, so that what is torn between them is done again; null: they are as they were.</summary>
+    /// <summary>Rules to persist, or null if unchanged. They follow the events, so that a partial write causes the rules to be applied again.</summary>
     public PauseRules? NewRules { get; private set; }
 
-    /// <summary>Lets every job follow the rules, and answers when nothing that was armed can start any more.</summary>
+    /// <summary>Applies the pause rules to every job, and replies once the affected armed attempts are revoked.</summary>
     private void Take(FollowPauses follow)
     {
         if (follow.Rules.Version > partition.PauseRules.Version)
@@ -18,7 +18,7 @@ internal sealed partial class PartitionRound
             context = partition.Context(now);
         }
 
-        // Every term begins with this: deciding about all jobs was a quarter of a restart with 100,000.
+        // Only affected jobs: this runs in every term, and deciding on all of 100,000 jobs would take a quarter of a restart.
         foreach (var job in partition.Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.For(j.Definition) is not null).ToList())
             Decide(job.Name, before => Followed(before!));
         replies.Add(_ => partition.Held.Hold(

@@ -4,10 +4,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// What follows when a reload changes an executor's tags or the scheduler's concurrency limits.
+// Handles reloads that change an executor's tags or the scheduler's concurrency limits.
 internal sealed partial class PartitionRound
 {
-    // With every ledger: the tags may have changed while no scheduler was active.
+    // Runs for every ledger, because the tags may have changed while no scheduler was active.
     private void RevokeMismatched(NodeInfo node, List<JobState> there)
     {
         foreach (var job in there.Where(job => !Targeting.Matches(job.Definition.Demand, node) && partition.Jobs.Find(job.Name) is not null))

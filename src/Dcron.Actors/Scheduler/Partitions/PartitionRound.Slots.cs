@@ -9,13 +9,13 @@ internal sealed partial class PartitionRound
     private long heardGrant;
     private bool tellsAllSlots;
 
-    /// <summary>What to tell of slots once the round is durable; null: nothing.</summary>
+    /// <summary>The slot report to send once the round is durable, if any.</summary>
     public SlotsNoted? Slots =>
         tellsAllSlots ? new SlotsNoted(partition.Index, partition.Began, heardGrant, [.. partition.Slots.Told]) { Limits = partition.Slots.Limits }
         : slots.Count > 0 || heardGrant > 0 ? new SlotsNoted(partition.Index, Began: null, heardGrant, [.. slots]) { Limits = partition.Slots.Limits }
         : null;
 
-    /// <summary>Places what has got a slot. What cannot be placed after all waits again.</summary>
+    /// <summary>Places the attempts that were granted a slot. Those that cannot be placed wait again.</summary>
     private void Take(SlotsGranted granted)
     {
         heardGrant = granted.Number;

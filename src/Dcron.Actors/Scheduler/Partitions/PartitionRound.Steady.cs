@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// What steady jobs do without the rules. False is no refusal: the rules then decide, from where these have left off.
+// The fast path for steady jobs, which bypasses the rules. A result of false means that the rules continue from the current state.
 internal sealed partial class PartitionRound
 {
     private bool PlanSteadily(JobId id)
@@ -47,12 +47,12 @@ internal sealed partial class PartitionRound
             case Report.Started started when job.Has(on, id):
                 NoteRuns(started);
                 break;
-            // What the rules could not plan may wait for this end.
+            // A waiting job may be blocked by this attempt, so the rules must handle its result.
             case Report.Finished x when !partition.Waiting.Contains(id.Execution.Job) && job.Succeed(on, id, x.Result, context) is { } end:
                 Commit(end);
                 partition.Nodes.Order(on, new Order.Acknowledge(id));
                 break;
-            // A scheduler that is behind hears the same again, and must not fall further behind by that.
+            // A lagging scheduler receives duplicates. Acknowledge them cheaply, so that it does not fall further behind.
             case Report.Finished { Result.Outcome: Outcome.Succeeded } when job.HasEnded(id.Execution) && !partition.PresumedResults.Has(id):
                 partition.Nodes.Order(on, new Order.Acknowledge(id));
                 break;

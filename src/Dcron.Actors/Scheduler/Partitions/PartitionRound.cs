@@ -13,10 +13,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// One round of a partition: takes every message that waits, lets the pure rules decide, and gathers the events to persist and what is to
-/// be said afterwards. Nothing leaves it before <see cref="Conclude"/>, which the actor calls when the events are durable.
-/// </summary>
+/// <summary>One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and the messages to send. Nothing is sent before <see cref="Conclude"/>, which the actor calls once the events are durable.</summary>
 internal sealed partial class PartitionRound(Partition partition, DateTimeOffset now)
 {
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(5);
@@ -28,10 +25,10 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     public List<JobEvent> Events => events;
 
-    /// <summary>Null: nothing is traced.</summary>
+    /// <summary>Null if tracing is disabled.</summary>
     public RoundSpans? Spans { get; } = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
 
-    /// <summary>Whether this round asked for the answer to a revocation.</summary>
+    /// <summary>Whether this round sent a revocation that needs confirmation.</summary>
     public bool Revoked { get; private set; }
 
     private void Take(Asked asked)
@@ -44,7 +41,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
         var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log");
         if (asked.Reservation > 0) toScheduler.Add(new ParentsSaved(asked.Command.Job, asked.Reservation, ParentsOf(partition.Jobs.Find(asked.Command.Job))));
-        // Also where this command changed nothing: it may repeat one whose revocations are not answered yet.
+        // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
         if (answer is JobReply.Accepted accepted && partition.Unconfirmed(partition.Jobs.Find(asked.Command.Job)).Any())
             replies.Add(_ => partition.Held.Hold(
                 [asked.Command.Job],
@@ -101,7 +98,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         }
     }
 
-    /// <summary>Brings an executor's ledger and the partition's plans together.</summary>
+    /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
     private void Take(NodeReady ready)
     {
         var there = ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(ByNode.On).DistinctBy(job => job.Name).ToList();
@@ -128,7 +125,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
                     partition.Started[attempt.Id] = at;
                     partition.Feed.Note(job.Name);
                     Effects.KillAgain(partition, job.Find(attempt.Id.Execution)!, attempt);
-                    // Nobody else will answer the revocation, and nothing of the job is planned before that.
+                    // The predecessor cannot answer the revocation, and the job is not planned until it is answered.
                     if (attempt.Phase == AttemptPhase.Revoking) Change(attempt.Id, d => Results.RevocationRefused(d, attempt.Id));
                 }
             }
@@ -147,7 +144,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         hasNewNodes = true;
     }
 
-    /// <summary>Asks again for what was revoked and not answered; false: nothing is.</summary>
+    /// <summary>Resends unconfirmed revocations. Returns false if there are none.</summary>
     public bool RepeatRevocations()
     {
         var revoking = partition.Jobs.Unsteady.SelectMany(j => j.Open).SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).ToList();
@@ -155,7 +152,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         return revoking.Count > 0;
     }
 
-    /// <summary>The events are durable: says what follows from them.</summary>
+    /// <summary>Sends the round's orders and replies, and returns its updates. Call it once the events are durable.</summary>
     public List<Update> Conclude(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
@@ -166,7 +163,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void NoteDisarmed(Report.Disarmed report)
     {
-        // An answer to an earlier revocation may be late: by now the attempt may have been armed again, and that is being revoked.
+        // Ignore a late answer to an earlier revocation: the attempt may have been armed and revoked again since.
         if (partition.Revocations.TryGetValue(report.Attempt, out var latest) && latest == report.Revocation)
             Change(report.Attempt, d => Results.Disarmed(d, report.Attempt));
     }
@@ -187,10 +184,10 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void NoteFinished(Incarnation on, Report.Finished report)
     {
-        // A scheduler that is behind hears the same again and again; what it knows costs no decision.
+        // A lagging scheduler receives many duplicates, so skip the rules for known results.
         if (FindOpen(report.Attempt) is { IsOver: false } open)
         {
-            // Not acknowledged: should this process yet turn out to answer for the attempt, it reports again.
+            // Do not acknowledge: the process must report again in case it turns out to own the attempt.
             if (!MaySpeakOf(on, open, report.Result)) return;
             Change(report.Attempt, d => Results.Finish(d, report.Attempt, report.Result), byExecutor: true);
         }
@@ -199,7 +196,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             NoteLate(on, report);
         }
 
-        // Also what changed nothing: the executor holds it until it is told.
+        // Acknowledge duplicates too, or the executor resends them.
         partition.Nodes.Order(on, new Order.Acknowledge(report.Attempt));
     }
 
@@ -213,7 +210,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         var decision = new Decision(before, context);
         rule(decision);
-        // What was held back by an open attempt or an unanswered revocation may be due now.
+        // Due times that were blocked by an open attempt or an unconfirmed revocation may be plannable now.
         Planning.Plan(decision);
         return decision;
     }
@@ -271,7 +268,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             if (before is not null) Effects.Record(partition, e, before, startedAt);
             if (before is not null) partition.Closed.Note(before, e);
             partition.Deleted.Note(before, e);
-            // Where the decision ends with the job gone, nothing of it was left to order.
+            // If the decision removed the job, it has no attempts left to send orders for.
             if (decision.State is not null) Effects.Order(partition, e, decision.State);
             if (Effects.Publish(e) is { } update) updates.Add(update);
             Revoked |= e is JobEvent.AttemptsRevoked;

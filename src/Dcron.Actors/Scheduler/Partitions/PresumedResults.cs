@@ -2,7 +2,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Attempts that the scheduler itself called ended, so that a result which comes after all can be told from one that is only repeated. Not durable, and bounded.</summary>
+/// <summary>Results that the scheduler presumed without a report, kept to distinguish a late result from a duplicate. Bounded and not durable.</summary>
 internal sealed class PresumedResults
 {
     private const int Max = 1000;
@@ -19,6 +19,6 @@ internal sealed class PresumedResults
 
     public bool Has(AttemptId attempt) => results.ContainsKey(attempt);
 
-    /// <summary>As what it was called ended; null: it was not, or the late result has been told already.</summary>
+    /// <summary>Removes and returns the presumed result. Null if there is none, or it was already taken.</summary>
     public AttemptResult? Take(AttemptId attempt) => results.Remove(attempt, out var result) ? result : null;
 }

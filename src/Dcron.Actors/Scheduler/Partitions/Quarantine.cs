@@ -2,10 +2,7 @@ using Akka.Event;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Jobs on which the rules failed with an exception. Each is left as it was and not looked at before somebody changes it, so that one
-/// job's trouble stops no other. Not durable: what fails again after a takeover is found out again.
-/// </summary>
+/// <summary>Jobs whose rules threw an exception. Each is left unchanged and is not evaluated until it is updated, so that it cannot stop other jobs. Not durable: a job that fails again after a failover is quarantined again.</summary>
 internal sealed class Quarantine(ILoggingAdapter log)
 {
     private readonly Dictionary<JobId, string> faults = [];
@@ -14,7 +11,7 @@ internal sealed class Quarantine(ILoggingAdapter log)
 
     public IReadOnlyCollection<JobId> Jobs => faults.Keys;
 
-    /// <summary>Why the job is here, in words; null: it is not.</summary>
+    /// <summary>Why the job is quarantined. Null if it is not.</summary>
     public string? FaultOf(JobId job) => faults.GetValueOrDefault(job);
 
     public void Add(JobId job, Exception cause)

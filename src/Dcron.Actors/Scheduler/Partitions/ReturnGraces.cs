@@ -12,41 +12,38 @@ internal sealed class ReturnGraces
     private readonly Dictionary<Incarnation, AdoptingProcess> known = [];
     private readonly Dictionary<Incarnation, AdoptingProcess> unsaved = [];
 
-    // A subset of what is known: a walk through all of it for each of thousands of executors that leave would cost too much.
+    // An index into the known processes, to avoid a full scan for each of thousands of departing executors.
     private readonly HashSet<Incarnation> inherited = [];
 
-    /// <summary>An unsaved change concerns open attempts, so it must not wait for the next events.</summary>
+    /// <summary>True if an unsaved change affects open attempts, and so cannot wait for the next events.</summary>
     public bool MustSave { get; private set; }
 
-    /// <summary>Zero: its attempts are not awaited.</summary>
+    /// <summary>The process's return grace. Zero if its attempts are not awaited.</summary>
     public TimeSpan Of(Incarnation process) => known.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
 
     public AdoptingProcess? Find(Incarnation process) => known.GetValueOrDefault(process);
 
     public Incarnation SupervisorOf(Incarnation process) => known.GetValueOrDefault(process)?.Supervisor ?? process;
 
-    /// <summary>The earlier processes for which this one was the last to answer.</summary>
+    /// <summary>The earlier processes whose latest supervisor is the given one.</summary>
     public IEnumerable<Incarnation> InheritedBy(Incarnation supervisor) => inherited.Where(process => known[process].Supervisor == supervisor);
 
     public IReadOnlyList<AdoptingProcess> OfNodes(IReadOnlyCollection<string> names) => [.. known.Values.Where(record => names.Contains(record.Node))];
 
-    /// <summary>
-    /// A node has reported, and answers for <paramref name="process"/>: its own or a predecessor. A grace never shrinks, because a shim
-    /// may still count by the one that it was started with.
-    /// </summary>
+    /// <summary>Records that the reporter supervises <paramref name="process"/>, which is its own process or a predecessor. A grace never shrinks, because a shim may still use the value that it was started with.</summary>
     public void Note(Incarnation process, NodeInfo reporter, TimeSpan grace, bool hasWork)
     {
         var longest = grace > Of(process) ? grace : Of(process);
         if (longest > TimeSpan.Zero) Change(new AdoptingProcess(process, reporter.Name, longest, reporter.Incarnation), hasWork);
     }
 
-    /// <summary>An operator has declared it dead.</summary>
+    /// <summary>Cancels the grace of a process that an operator has declared dead.</summary>
     public void Withdraw(AdoptingProcess record) => Change(record with { ReturnGrace = TimeSpan.Zero }, isUrgent: true);
 
-    /// <summary>It is gone and has no open attempt. The journal needs no entry: a record without attempts has no effect.</summary>
+    /// <summary>Drops a departed process without open attempts. This needs no journal entry, because a record without attempts has no effect.</summary>
     public void Forget(Incarnation process)
     {
-        // A withdrawal is still to be saved.
+        // Keep an unsaved withdrawal: its process is already absent from the known ones.
         if (known.Remove(process)) unsaved.Remove(process);
         inherited.Remove(process);
     }
@@ -65,7 +62,7 @@ internal sealed class ReturnGraces
         return taken;
     }
 
-    /// <summary>Forgets the processes that are not connected and have no open attempt. One that still lives reports again before it gets work.</summary>
+    /// <summary>Also drops disconnected processes without open attempts. One that is still alive reports again before it gets work.</summary>
     public ImmutableArray<AdoptingProcess> Snapshot(KnownNodes nodes, JobTable jobs)
     {
         var absent = known.Keys.Where(process => !nodes.Knows(process)).ToHashSet();

@@ -2,7 +2,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Which parents still owe their followers the news of an end, and which of it is on its way. The facts are in the job states; this can be made anew from them.</summary>
+/// <summary>Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be rebuilt from the job states.</summary>
 internal sealed class UndeliveredEnds
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
@@ -10,7 +10,7 @@ internal sealed class UndeliveredEnds
     private readonly HashSet<JobId> owing = [];
     private readonly HashSet<(JobId Parent, JobId Follower)> underWay = [];
 
-    /// <summary>When what has not been answered is told again; null: all has been.</summary>
+    /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
     public DateTimeOffset? RepeatAt { get; private set; }
 
     public void Note(JobId id, JobState? job)
@@ -21,7 +21,7 @@ internal sealed class UndeliveredEnds
 
     public void Answered(EndsHeard answer) => underWay.Remove((answer.Parent, answer.Follower));
 
-    /// <summary>What is to be told now. To each follower all it has not confirmed, so that a message that is lost leaves no gap.</summary>
+    /// <summary>Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a lost message leaves no gap.</summary>
     public List<ParentEnds> Due(JobTable jobs, DateTimeOffset now)
     {
         if (RepeatAt is { } at && now.Reaches(at, AnswerWithin))
@@ -39,7 +39,7 @@ internal sealed class UndeliveredEnds
                     due.Add(new ParentEnds(follower, parent, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Followers.Contains(follower))));
         }
 
-        // Not put off by what is told meanwhile: where there is always something, a follower that missed a message would never hear of it.
+        // New messages must not postpone the resend, or a lost message would never be repeated under constant traffic.
         if (due.Count > 0) RepeatAt ??= now + AnswerWithin;
         else if (underWay.Count == 0) RepeatAt = null;
         return due;
