@@ -10,10 +10,16 @@ internal sealed partial class PartitionRound
     private bool tellsAllSlots;
 
     /// <summary>The slot report to send once the round is durable, if any.</summary>
-    public SlotsNoted? Slots =>
-        tellsAllSlots ? new SlotsNoted(partition.Index, partition.Began, heardGrant, [.. partition.Slots.Told]) { Limits = partition.Slots.Limits }
-        : slots.Count > 0 || heardGrant > 0 ? new SlotsNoted(partition.Index, Began: null, heardGrant, [.. slots]) { Limits = partition.Slots.Limits }
-        : null;
+    public SlotsNoted? Slots
+    {
+        get
+        {
+            var limits = partition.Slots.Limits;
+            if (tellsAllSlots) return new SlotsNoted(partition.Index, partition.Began, heardGrant, [.. partition.Slots.Told]) { Limits = limits };
+            if (slots.Count > 0 || heardGrant > 0) return new SlotsNoted(partition.Index, Began: null, heardGrant, [.. slots]) { Limits = limits };
+            return null;
+        }
+    }
 
     /// <summary>Places the attempts that were granted a slot. Those that cannot be placed wait again.</summary>
     private void Take(SlotsGranted granted)
