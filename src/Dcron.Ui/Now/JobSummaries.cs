@@ -8,8 +8,8 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Now;
 
-/// <summary>How the jobs of a label are, or all jobs. It never reads the history.</summary>
-/// <param name="Recovered">Healthy now, after a failure within the last day.</param>
+/// <summary>The health of all jobs, or of those with a label. It is computed without reading the history.</summary>
+/// <param name="Recovered">Jobs that are healthy after a failure within the last day.</param>
 internal sealed record JobSummary(JobsHealth Health, NowView Now, IReadOnlyDictionary<string, int> ByState, IReadOnlyList<JobView> Recovered)
 {
     public int Paused => ByState.GetValueOrDefault("paused");
@@ -19,7 +19,7 @@ internal sealed record JobSummary(JobsHealth Health, NowView Now, IReadOnlyDicti
     public IReadOnlyList<ProblemGroup> Problems => field ??= ProblemGroup.Of(Health.Failing);
 }
 
-/// <summary>A summary looks at every job, so all viewers share it for a moment.</summary>
+/// <summary>Briefly caches summaries for all viewers, because computing one visits every job.</summary>
 internal sealed class JobSummaries(IJobProjection projection, ClusterWatch cluster, TimeProvider clock)
 {
     private static readonly TimeSpan MinAge = TimeSpan.FromMilliseconds(500);
@@ -33,7 +33,7 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
         return kept.GetOrAdd($"{label}", _ => (Summarize(label, now), now + MinAge + (20 * (clock.GetUtcNow() - now)))).Summary;
     }
 
-    /// <summary>The one line that says whether all is well, and its colour. Green never means that nobody knows, or that nothing runs.</summary>
+    /// <summary>The overall status line and its colour. It is never green if the status is unknown or no job is active.</summary>
     public (string Kind, string Words) VerdictOf(JobLabel? label) => (Of(label).Health, cluster.Health?.BesidesJobs(label is not null)) switch
     {
         _ when projection.Current is not { Complete: true, StaleSince: null } || cluster.Problem is not null => ("warn", "No scheduler is reachable"),

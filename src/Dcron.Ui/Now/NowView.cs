@@ -4,11 +4,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Ui.Now;
 
-/// <summary>What runs, what waits and what comes next, of some jobs: a page's worth of each, and how many there are.</summary>
-/// <param name="Running">The longest first.</param>
-/// <param name="Waiting">What should have started, the longest first.</param>
-/// <param name="Next">The next due times, with each job once.</param>
-/// <param name="NextTotal">Jobs that are due within <see cref="Ahead"/>.</param>
+/// <summary>Running, waiting and upcoming work: the first few of each, with totals.</summary>
+/// <param name="Running">Running attempts, longest first.</param>
+/// <param name="Waiting">Attempts that should have started, longest wait first.</param>
+/// <param name="Next">The next due times. Each job appears once.</param>
+/// <param name="NextTotal">The number of jobs that are due within <see cref="Ahead"/>.</param>
 public sealed record NowView(
     ImmutableArray<AttemptNow> Running, int RunningTotal, ImmutableArray<AttemptNow> Waiting, int WaitingTotal, ImmutableArray<DueTogether> Next, int NextTotal)
 {
@@ -17,7 +17,7 @@ public sealed record NowView(
 
     private static readonly AttemptState[] Waits = [AttemptState.Waiting, AttemptState.Unplaced, AttemptState.Queued];
 
-    /// <param name="left">What still runs of deleted jobs.</param>
+    /// <param name="left">Unfinished executions of deleted jobs.</param>
     public static NowView Of(IReadOnlyList<JobView> jobs, IEnumerable<ExecutionView> left, DateTimeOffset now)
     {
         var (running, waiting, next) = (new List<AttemptNow>(), new List<AttemptNow>(), new List<(DateTimeOffset Due, JobId Job)>());
@@ -34,7 +34,7 @@ public sealed record NowView(
         foreach (var execution in jobs.SelectMany(job => job.Open).Concat(left))
             foreach (var attempt in execution.Attempts)
                 if (attempt.State == AttemptState.Running) running.Add(new AttemptNow(execution.Id, attempt.Id, attempt.Since, ""));
-                // One that is late has arrived on its node, and finds no room there.
+                // A late attempt has reached its node, but is waiting for a slot there.
                 else if (Waits.Contains(attempt.State) || ExecutionViews.IsLate(attempt, now))
                     waiting.Add(new AttemptNow(execution.Id, attempt.Id, attempt.Since, attempt.Reason));
 
@@ -46,11 +46,11 @@ public sealed record NowView(
         [.. attempts.OrderBy(a => a.Since).ThenBy(a => a.Execution.Job).Take(MaxShown)];
 }
 
-/// <param name="Since">When it started; of one that waits, when it should have.</param>
-/// <param name="Reason">Why it waits.</param>
+/// <param name="Since">When the attempt started, or when a waiting attempt should have started.</param>
+/// <param name="Reason">Why the attempt is waiting.</param>
 public sealed record AttemptNow(ExecutionId Execution, AttemptId Attempt, DateTimeOffset Since, string Reason);
 
-/// <param name="Jobs">The first few of them by name.</param>
+/// <param name="Jobs">The first few of the jobs that are due at this time.</param>
 public sealed record DueTogether(DateTimeOffset Due, ImmutableArray<JobId> Jobs, int Total)
 {
     public const int MaxNamed = 3;

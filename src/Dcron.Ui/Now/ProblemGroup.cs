@@ -19,7 +19,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
 
         FailingJob RootOf(FailingJob job)
         {
-            // The limit ends a cycle of dependencies.
+            // The depth limit guards against a dependency cycle.
             var root = job;
             for (var depth = 0; depth < 1000; depth++)
             {
@@ -32,7 +32,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
         }
     }
 
-    // An exit code without an error message does not show that two jobs have the same cause.
+    // An exit code without an error message is no evidence of a shared cause, so such jobs stay separate.
     private static (string, string, JobId?) KeyOf(FailingJob one) => (
         one.Finding.Code, one.Finding.Cause,
         one.What == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause) ? one.Job.Definition.Name : (JobId?)null);

@@ -21,7 +21,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Pages;
 
-/// <summary>Writes a new job, or changes one that there is, as a form and as YAML.</summary>
+/// <summary>Creates or edits a job, in a form and as YAML.</summary>
 public sealed partial class EditorPage
 {
     private JobDraft? draft;
@@ -36,15 +36,15 @@ public sealed partial class EditorPage
     private bool hasAsked;
     private bool saved;
 
-    /// <summary>The job to change; null: a new one.</summary>
+    /// <summary>The job to edit, or null for a new job.</summary>
     [Parameter]
     public string? Name { get; set; }
 
-    /// <summary>The job that a new one begins as a copy of.</summary>
+    /// <summary>The job to duplicate.</summary>
     [SupplyParameterFromQuery]
     private string? From { get; set; }
 
-    /// <summary>The earlier revision of the job to begin with.</summary>
+    /// <summary>An earlier revision to start from.</summary>
     [SupplyParameterFromQuery]
     private long? Revision { get; set; }
 
@@ -76,10 +76,10 @@ public sealed partial class EditorPage
 
     private bool IsDirty => draft is not null && !saved && draft.Yaml != begun;
 
-    // The next letter may mend what was refused.
+    // The error is shown only until the next edit, which may fix it.
     private string? Refusal => refusal is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
 
-    // A picture may also be older than what was read here, and one that comes while this is saved may have it already.
+    // Compares with '>' because the read model may lag. During a save, it may already contain this page's own change.
     private bool IsOvertaken => present is not null && !saving && !saved && (deleted || theirs?.CreatedAt > present.CreatedAt || theirs?.Revision > present.Revision);
 
     private string ChangedWords
@@ -109,7 +109,7 @@ public sealed partial class EditorPage
         else Begin(JobDraft.CopyOf(view.Definition, FreeName(job), IsTaken));
     }
 
-    // Otherwise the new job would be missing from the view that it was created in.
+    // Includes the selected label, or the new job would be missing from the view that it was created in.
     private IEnumerable<JobLabel> LabelsOfNewJob =>
         CallerContext.Caller!.Labels.UnionBy(Navigation.Label() is { } chosen ? [chosen] : [], label => label.Name);
 
@@ -126,7 +126,7 @@ public sealed partial class EditorPage
         StateHasChanged();
     }
 
-    // Somebody has changed the job since: the page is to say so, as if it had been open all the time.
+    // The job changed after the draft was saved. Load the draft's base revision, so that the page shows the conflict.
     private async Task BeginFromAsync(JobView now, long revision)
     {
         var earlier = (await Client.ListEarlierAsync(now.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(one => one.Revision == revision);
@@ -137,14 +137,14 @@ public sealed partial class EditorPage
             Snackbar.Add("Someone else changed this job. Compare the versions before you save.", MudBlazor.Severity.Warning);
     }
 
-    /// <param name="Revision">Of the job that was edited; null: it was a new one.</param>
+    /// <param name="Revision">The revision that the draft is based on, or null for a new job.</param>
     private sealed record KeptDraft(long? Revision, string Text);
 
     protected override Task RefreshAsync()
     {
         if (present is null) return Task.CompletedTask;
         var latest = Jobs.Current.Find(present.Definition.Name);
-        // One that was never in a picture is too new for them, and not deleted.
+        // A job that the read model has never contained is new, not deleted.
         deleted = latest is null && theirs is not null && Jobs.Current.Complete;
         theirs = latest ?? theirs;
         return Task.CompletedTask;
@@ -167,7 +167,7 @@ public sealed partial class EditorPage
 
     private void Begin(JobDraft from) => (draft, begun) = (from, from.Yaml);
 
-    // The other's version with what was changed here: to be looked at once more, and then saved.
+    // Applies the user's changes to the latest version. The user still has to review and save the result.
     private void Join()
     {
         draft!.Finish();
@@ -180,7 +180,7 @@ public sealed partial class EditorPage
 
     private async Task SaveAsync()
     {
-        // A second click may be on its way before the button is off.
+        // A second click may arrive before the button is disabled.
         if (saving || saved) return;
         draft!.Finish();
         draft.BeginAll();

@@ -13,10 +13,10 @@ using MudBlazor;
 
 namespace Dcron.Ui.Pages;
 
-/// <summary>One execution: its attempts and what they wrote.</summary>
+/// <summary>Shows an execution's attempts and their output.</summary>
 public sealed partial class ExecutionPage
 {
-    // For so long its record may be later than the word that it has ended.
+    // How long the history record may lag behind the read model's report that the execution finished.
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(30);
 
     private ExecutionView? run;
@@ -27,7 +27,7 @@ public sealed partial class ExecutionPage
     private bool looked;
     private bool isSkipped;
 
-    // A skipped step runs under the same ID once it is repaired, and its card must not vanish at that moment.
+    // Stays true once set. A repaired step runs under the same ID, and its cause card must not vanish.
     private bool hasFailed;
     private int attempts;
     private DateTimeOffset openAt;
@@ -77,14 +77,14 @@ public sealed partial class ExecutionPage
 
     protected override async Task OnParametersSetAsync()
     {
-        // The page stays when somebody goes from one execution to another.
+        // Blazor reuses the component when the user navigates to another execution.
         if (Name != named) (run, job, seen, problem, looked, attempts, hasFailed, isSkipped) = (null, null, null, null, false, 0, false, false);
         named = Name;
         await ReadAsync();
         looked = true;
     }
 
-    // Asked for again when the job has moved on, until it has ended.
+    // Reloads whenever an attempt's state changes, until the execution is fully recorded.
     protected override async Task RefreshAsync()
     {
         if (IsOver) return;
@@ -122,7 +122,7 @@ public sealed partial class ExecutionPage
         return ReadAsync();
     }
 
-    // What somebody reads stays, until a further attempt begins.
+    // Keeps the selected attempt until a later one starts.
     private void Choose()
     {
         var begun = Begun.ToList();

@@ -15,13 +15,13 @@ using MudBlazor;
 
 namespace Dcron.Ui.Pages;
 
-/// <summary>One job: when it runs, how it went, and why.</summary>
+/// <summary>Shows a job's schedule, status and run history.</summary>
 public sealed partial class JobPage
 {
     private static readonly (string Key, string Words)[] AllTabs =
         [("", "Runs"), ("why", "Why"), ("grid", "Run grid"), ("backfill", "Backfill"), ("definition", "Definition")];
 
-    // The record of what has just ended may come a moment after the word of it.
+    // How long an audit record may lag behind the change that it describes.
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(3);
 
     private JobView? job;
@@ -62,7 +62,7 @@ public sealed partial class JobPage
     [SupplyParameterFromQuery]
     private long? Revision { get; set; }
 
-    /// <summary>The instant of which it is asked why something ran, or did not.</summary>
+    /// <summary>The time that the Why tab explains.</summary>
     [SupplyParameterFromQuery(Name = "at")]
     private string? AskedAt { get; set; }
 
@@ -83,7 +83,7 @@ public sealed partial class JobPage
 
     protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
 
-    // The picture of jobs knows every job at once; the scheduler is asked for one that is newer than the picture.
+    // Uses the read model, and asks the scheduler only for a job that is not in it yet.
     protected override async Task OnParametersSetAsync()
     {
         if (!JobId.TryOf(Name, out var id))
@@ -102,7 +102,7 @@ public sealed partial class JobPage
             }
             catch (SchedulerUnavailableException)
             {
-                // Then the picture is all that there is.
+                // Without a scheduler, the read model's answer is final.
             }
         }
 
@@ -119,14 +119,14 @@ public sealed partial class JobPage
     protected override Task RefreshAsync()
     {
         if (Id.Value is null) return Task.CompletedTask;
-        // One that was created a moment ago is not in the picture yet.
+        // A job that was just created may not be in the read model yet.
         if (Jobs.Current.Find(Id) is { } found) job = found;
         else if (job is not null && Jobs.Current is { Complete: true, StaleSince: null } && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)) job = null;
         NoteChange();
         return Task.CompletedTask;
     }
 
-    // How a change has ended is recorded a moment after it can be seen.
+    // Triggers another reload of the audit list, because a change's outcome is recorded shortly after it becomes visible.
     private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > RecordWithin;
 
     private string TabAddress(string key) => $"jobs/{Segment}{(key.Length == 0 ? "" : "?tab=" + key)}";

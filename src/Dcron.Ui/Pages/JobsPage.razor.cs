@@ -15,7 +15,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Pages;
 
-/// <summary>All jobs, searched and filtered; many changed at once.</summary>
+/// <summary>The job list, with search, filters and bulk actions.</summary>
 public sealed partial class JobsPage
 {
     private readonly HashSet<JobId> picked = [];
@@ -50,7 +50,7 @@ public sealed partial class JobsPage
     [Inject]
     private JobSummaries Summaries { get; set; } = null!;
 
-    // One such parameter makes the page render at any change of the query, which JobsAddress reads.
+    // Makes the page render on any change of the query string, which JobsAddress parses.
     [SupplyParameterFromQuery]
     private string? Label { get; set; }
 
@@ -82,11 +82,11 @@ public sealed partial class JobsPage
 
     protected override Task OnParametersSetAsync()
     {
-        // An address that this page has asked for comes back later than the next letter is typed: it says nothing new.
+        // Ignore the page's own navigations, which can arrive after the next keystroke and would revert it.
         var mine = asked.Contains(Navigation.Uri);
         while (mine && asked.Dequeue() != Navigation.Uri)
         {
-            // Those before it were overtaken.
+            // Earlier URLs are superseded.
         }
 
         if (!mine) Show(JobsAddress.Read(Navigation.Uri));
@@ -105,7 +105,7 @@ public sealed partial class JobsPage
 
     private void Go(JobQuery query)
     {
-        // What is typed letter by letter is one step back, not many.
+        // Typing replaces the history entry instead of adding one per keystroke.
         var typing = query with { Text = null } == shown.Query with { Text = null };
         Show(query);
         var address = Navigation.ToAbsoluteUri(JobsAddress.Of(query)).AbsoluteUri;
@@ -118,7 +118,7 @@ public sealed partial class JobsPage
     {
         var before = shown.Query;
         shown.Show(query);
-        // What is no longer in the list must not be changed with it.
+        // Deselect jobs that the filter hides, so that a bulk action does not change them.
         if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before) picked.IntersectWith(shown.All().Select(j => j.Definition.Name));
     }
 
@@ -156,7 +156,7 @@ public sealed partial class JobsPage
     private Task PauseAsync(bool all) =>
         Dialogs.ShowAsync<PauseDialog>(all ? "Pause all jobs" : "Pause by label", new DialogParameters<PauseDialog> { { d => d.OfAll, all } });
 
-    // Rows are drawn again only when this is another.
+    // Truncated to seconds, so that rows do not render again within the same second.
     private DateTimeOffset ThisSecond() => DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());
 
     private static string Number(int count) => count.ToString("N0", CultureInfo.InvariantCulture);

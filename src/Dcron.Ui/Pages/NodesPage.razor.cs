@@ -8,7 +8,7 @@ using MudBlazor;
 
 namespace Dcron.Ui.Pages;
 
-/// <summary>The nodes, what they do, and whether they are to do anything.</summary>
+/// <summary>Lists the nodes with their load, and lets administrators drain them.</summary>
 public sealed partial class NodesPage
 {
     private const int EverySeconds = 2;
@@ -59,7 +59,7 @@ public sealed partial class NodesPage
         ("Group by tag", "group", [.. Nodes.SelectMany(node => node.Tags.Keys).Distinct().Order(StringComparer.Ordinal).Take(PageSize)]),
     ];
 
-    /// <summary>What is chosen, each with the address without it.</summary>
+    /// <summary>The active filters, each with the URL that removes it.</summary>
     private IEnumerable<(string Words, string Without)> Chips
     {
         get
@@ -73,12 +73,12 @@ public sealed partial class NodesPage
 
     private IReadOnlyList<NodeView> Nodes => heard ?? Cluster.Current?.Members ?? [];
 
-    // How busy nodes are is no news that is published; their directory knows, and no scheduler is asked.
+    // Polls, because node load publishes no updates. The node directory answers without a scheduler.
     protected override IDisposable? Subscribe() => Cluster.Watch(ShowAsync).And(Ticker.Watch(() => ++beats % EverySeconds == 0 ? ShowAsync() : Task.CompletedTask));
 
     protected override async Task RefreshAsync() => heard = await Client.ListNodesAsync(CancellationToken.None);
 
-    // The address follows the typing a moment later, and must not take back the letters since.
+    // The URL lags behind typing, and must not revert newer keystrokes.
     protected override void OnParametersSet()
     {
         while (keptInAddress.Contains(Text) && keptInAddress.Peek() != Text) keptInAddress.Dequeue();
