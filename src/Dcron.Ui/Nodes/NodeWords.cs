@@ -6,11 +6,15 @@ namespace Dcron.Ui.Nodes;
 internal static class NodeWords
 {
     /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
-    public static string Kind(NodeView node) =>
-        node.Status != "up" ? "bad" : node.Drain is not null ? "stopped" : (node.Warning ?? CrontabProblems(node)) is not null ? "warn" : "ok";
+    public static string Kind(NodeView node)
+    {
+        if (node.Status != "up") return "bad";
+        if (node.Drain is not null) return "stopped";
+        return (node.Warning ?? CrontabProblems(node)) is null ? "ok" : "warn";
+    }
 
     /// <summary>Null if there are no problems. Empty if the details are only in the node's log.</summary>
     public static string? CrontabProblems(NodeView node) => node.Problems.GetValueOrDefault("crontabs");
 
-    public static string State(NodeView node) => node.Status != "up" ? node.Status : node.Drain is not null ? "drained" : "up";
+    public static string State(NodeView node) => node is { Status: "up", Drain: not null } ? "drained" : node.Status;
 }

@@ -80,7 +80,14 @@ public sealed partial class EditorPage
     private string? Refusal => refusal is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
 
     // Compares with '>' because the read model may lag. During a save, it may already contain this page's own change.
-    private bool IsOvertaken => present is not null && !saving && !saved && (deleted || theirs?.CreatedAt > present.CreatedAt || theirs?.Revision > present.Revision);
+    private bool IsOvertaken
+    {
+        get
+        {
+            if (present is null || saving || saved) return false;
+            return deleted || theirs?.CreatedAt > present.CreatedAt || theirs?.Revision > present.Revision;
+        }
+    }
 
     private string ChangedWords
     {
