@@ -7,13 +7,13 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>The rules for what comes back from executors, and for executors that do not come back.</summary>
+/// <summary>The rules for attempt results from executors, and for executors that leave the cluster.</summary>
 public static class Results
 {
-    /// <summary>How far apart the clocks of two nodes are allowed to be before an attempt on a lost node counts as certainly not started.</summary>
+    /// <summary>The assumed maximum clock skew. An attempt on a lost node counts as not started only if its start time is further ahead than this.</summary>
     public static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
-    /// <summary>An attempt has ended. A result for what is not open, or has ended already, changes nothing.</summary>
+    /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
     public static void Finish(Decision decision, AttemptId id, AttemptResult result)
     {
         if (Find(decision.State, id) is not { IsOver: false }) return;
@@ -22,7 +22,7 @@ public static class Results
         if (!TryAgain(decision, id, result)) EndIfOver(decision, id.Execution);
     }
 
-    /// <summary>A revoked attempt has not started and never will.</summary>
+    /// <summary>Handles the confirmation that a revoked attempt has not started and never will.</summary>
     public static void Disarmed(Decision decision, AttemptId id)
     {
         var attempt = Find(decision.State, id);
@@ -34,18 +34,18 @@ public static class Results
         else EndIfOver(decision, id.Execution);
     }
 
-    /// <summary>A revoked attempt had started: it goes on.</summary>
+    /// <summary>Handles a revoked attempt that had already started. It keeps running.</summary>
     public static void RevocationRefused(Decision decision, AttemptId id)
     {
         if (Find(decision.State, id) is { Phase: AttemptPhase.Revoking })
             decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
     }
 
-    /// <summary>The executor <paramref name="on"/> is drained or about to stop: what it has not started is revoked there, and moves when it has confirmed.</summary>
+    /// <summary>Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it confirms.</summary>
     public static void NodeLeaving(Decision decision, Incarnation on) => RevokeUnstarted(decision, on, "its node is drained");
 
     /// <summary>Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.</summary>
-    /// <param name="on">Only those on this process; null: all.</param>
+    /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
     public static void RevokeUnstarted(Decision decision, Incarnation? on, string reason)
     {
         var armed = decision.Job.Open.SelectMany(o => o.Attempts)
@@ -53,11 +53,8 @@ public static class Results
         if (!armed.IsEmpty) decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
     }
 
-    /// <summary>
-    /// The executor <paramref name="on"/> is gone, and nothing armed there can start any more. What was to start after it stopped moves
-    /// to another node. What had started, or may have, is lost unless <paramref name="doubt"/> leaves it open for <see cref="NodeIsBack"/>.
-    /// </summary>
-    /// <param name="stoppedBy">By its own clock: it started nothing after. Null: not known, up to now.</param>
+    /// <summary>Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for <see cref="NodeIsBack"/>.</summary>
+    /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have started attempts until now.</param>
     public static void NodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, Doubt doubt)
     {
         var doubtfulThrough = stoppedBy ?? decision.Now + ClockTolerance;
@@ -75,10 +72,7 @@ public static class Results
         }
     }
 
-    /// <summary>
-    /// The process <paramref name="on"/> has ended, and its node has come back and knows what it had started: these attempts were not among
-    /// it, so they never started. They run elsewhere, late ones as far as the job's misfire policy wants them still.
-    /// </summary>
+    /// <summary>Handles a restarted node that reports what its previous process <paramref name="on"/> had started. Attempts unknown to it never started, so they are placed again, if the misfire policy still allows it.</summary>
     public static void NodeIsBack(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
     {
         foreach (var open in decision.State?.Open ?? [])
@@ -92,10 +86,7 @@ public static class Results
         }
     }
 
-    /// <summary>
-    /// The executor lives and does not know this armed attempt: it never arrived. It is armed again by the caller, unless it is by now
-    /// too late for the job's misfire policy; then it ends as skipped. True: arm it again.
-    /// </summary>
+    /// <summary>Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it again. Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.</summary>
     public static bool ArmAgain(Decision decision, OpenAttempt attempt)
     {
         if (Rollbacks.EndIfInDoubt(decision, attempt)) return false;
@@ -105,7 +96,7 @@ public static class Results
             return false;
         }
 
-        // What waited for its turn, a slot or a node was placed after its time, and is late only since then.
+        // An attempt that waited for an earlier execution, a slot or a node was placed late, so measure from its placement.
         var late = decision.Now - Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         var misfire = decision.Job.Definition.Misfire;
         if (late <= MisfirePolicy.Threshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window)) return true;
@@ -141,7 +132,7 @@ public static class Results
             return;
         }
 
-        // Where overlap is forbidden, all that was there goes on together, to one other node: once none of it is left here.
+        // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node together, once none is left on this one.
         var node = job.Definition.Overlap == OverlapPolicy.Allow ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, Taken(open, attempt.Id)) : null;
         var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
@@ -154,7 +145,7 @@ public static class Results
                 : $"node {attempt.Id.Node} left the cluster; whether it had started by {Instants.Text(attempt.StartAt)} is not known",
             null, now);
 
-    // A retry belongs to its execution: it takes the definition of now, and no due time moves for it.
+    // A retry is part of its execution. It uses the current definition and does not shift any due time.
     private static bool TryAgain(Decision decision, AttemptId id, AttemptResult result)
     {
         var job = decision.Job;
@@ -164,29 +155,28 @@ public static class Results
         var retry = IsRetryable(definition.Work, result) ? definition.Retry.DelayAfter(id) : null;
         var rerun = result.Outcome == Outcome.Lost && definition.OnLost == OnLost.Rerun
             && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsExcludedDoubt(job, open);
-        // It did not start. The delay lets the node's new lines reach the scheduler.
+        // A declined attempt never started. The delay lets the node's new crontab lines reach the scheduler.
         var isDeclined = result.Outcome == Outcome.Skipped && StoredReason.IsDeclined(result.Reason) && id.Number < definition.Retry.Attempts + MaxReruns;
         if (isDeclined) (retry, rerun) = (TimeSpan.FromSeconds(1), true);
         if (retry is null && !rerun) return false;
 
         var next = id with { Number = id.Number + 1 };
         var taken = Taken(open, next);
-        // Where another attempt of the execution has this name already, one more of it would be taken for that one.
+        // If another attempt already has this ID, the two could not be distinguished.
         if (open.Find(next) is not null) return false;
         var node = NodeForRetry(job, decision.Context, open, next, taken, elsewhere: rerun || definition.Retry.OtherNode);
         if (node is null && NotAllowed.Is(result)) return false;
-        // What may have started on a lost node may be a moment ahead of its time still, by this node's clock.
+        // By this node's clock, the start time of a possibly started attempt on a lost node may still be slightly ahead.
         var previous = open.Find(id)!;
         var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
-        // With no node at hand now, the retry is noted on the old one and waits there for another.
+        // If no node is available, the retry is recorded under the old node's name and waits unplaced.
         var place = node ?? new NodeInfo(id.Node, previous.On, definition.Target.Tags);
         decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, id.Execution, new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt)));
         if (node is null) decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
         return true;
     }
 
-    // After a timeout the exit code only says how the command reacted to the signal.
-    // A linked executor of release 0.2.0 reports a success code as a failure. That work is done, and must not be repeated.
+    // After a timeout, the exit code only shows how the command reacted to the signal. A linked executor of release 0.2.0 reports a success code as a failure; that work is done and must not be repeated.
     private static bool IsRetryable(WorkSpec work, AttemptResult result) => (result, work) switch
     {
         ({ Outcome: Outcome.Failed, ExitCode: { } code }, ShellWork shell) => !shell.NoRetryExitCodes.Contains(code) && !shell.SuccessExitCodes.Contains(code),
@@ -208,19 +198,16 @@ public static class Results
     private static bool MayRunElsewhere(Decision decision, OpenExecution open, AttemptId id)
     {
         var job = decision.Job;
-        // The schedule plans the due time of a withdrawn execution anew, and with it the first attempt; a retry belongs to what has started.
+        // A withdrawn execution's first attempt is planned again from the schedule. A retry belongs to a started execution, so it is not.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
         return MayStart(job, open) && !isPlannedAnew && !IsExcludedDoubt(job, open) && IsWanted(job, open, id) && !IsLeftOut(job, decision.Context, open, id);
     }
 
-    // Whether an attempt of this execution that has not started may still do so.
+    // Whether an unstarted attempt of this execution may still start.
     private static bool MayStart(JobState job, OpenExecution open) =>
         !job.Deleted && open.KillReason is null && (job.Pause is null || !open.StopsWithPause) && !job.IsOrphan(open);
 
-    /// <summary>
-    /// Whether it may have started on a node that is lost, and a calendar has come to exclude its due time since. What has started stands,
-    /// but nothing new starts for a doubt.
-    /// </summary>
+    /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an execution is not rerun.</summary>
     internal static bool IsExcludedDoubt(JobState job, OpenExecution open) =>
         open.IsScheduled
         && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
@@ -232,23 +219,20 @@ public static class Results
         job.Definition.Target.Nodes is not { } wanted
         || open.Attempts.Count(a => a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended) < wanted;
 
-    // One of all nodes that is gone need not run it; the last of them waits for a node like any other.
+    // A job for all nodes need not run on a node that is gone. Only its last remaining attempt waits for a node.
     private static bool IsOneOfAll(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is null && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
 
-    // Nor need one that is drained or about to stop. A retry belongs to what has started, and goes elsewhere.
+    // A job for all nodes need not run on a drained or stopping node either. A retry belongs to a started execution, so it moves instead.
     private static bool IsLeftOut(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
         id.Number == 1 && IsOneOfAll(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.Demand, node));
 
-    // At least once is not for ever: a job that takes its node down with it must not walk through the whole cluster.
+    // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxReruns = 3;
 
     private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => Targeting.Find(context.Nodes, id.Node);
 
-    /// <summary>
-    /// Nodes that an attempt of an execution cannot go to: another of its number or a higher one has their name (also one that waits for
-    /// a node: two of the same id could not be told apart), they still work on an earlier one, or they do not allow it.
-    /// </summary>
+    /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy forbids it.</summary>
     internal static IReadOnlyCollection<string> Taken(OpenExecution open, AttemptId moving) =>
     [
         .. from a in open.Attempts
@@ -256,11 +240,11 @@ public static class Results
            select a.Id.Node,
     ];
 
-    // Edited between arming and start: the execution stays, with the definition of now.
+    // The job was edited between arming and start. The execution remains and uses the current definition.
     private static void Replan(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
-        // What waits goes on waiting for a node; where overlap is forbidden it gets in line again, and under a limit, which may be new to it, for a slot.
+        // The attempt stays unplaced if it never had a node, must queue because overlap is forbidden, or needs a slot under a possibly new limit.
         var waits = PendingPlacement.IsNowhere(attempt.Id) || job.Definition.Overlap != OverlapPolicy.Allow || decision.Context.Slots.IsLimited(job.Definition);
         var node = waits ? null
             : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.Demand, same) ? same
@@ -273,7 +257,7 @@ public static class Results
     {
         if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsOver)) return;
         var (outcome, reason) = open.Attempts is [{ Result: { } only }] ? (only.Outcome, only.Reason) : Summarize(open, decision.Job);
-        // Of a job that was deleted: its success says nothing of the one that has its name now.
+        // An execution of a deleted job must not affect a new job with the same name.
         var orphan = decision.Job.IsOrphan(open);
         var followers = decision.Context.FollowersOf(id.Job);
         decision.Emit(new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason) { Followers = followers, IsOrphan = orphan });

@@ -12,7 +12,7 @@ public static class Rollbacks
 {
     public const string Reason = "the store was rolled back to an earlier state; this may have run before the rollback";
 
-    /// <summary>Settles everything that has no executor and may have started in the lost writes.</summary>
+    /// <summary>Settles all work that has no executor and may have started during the missing window.</summary>
     internal static void Settle(Decision decision)
     {
         if (Of(decision) is { } rollback) Settle(decision, rollback);
@@ -39,10 +39,8 @@ public static class Rollbacks
             EndIfInDoubt(decision, attempt);
     }
 
-    /// <summary>
-    /// For an attempt that its executor does not know. Normally it never started; after a rollback it may have finished and been acknowledged.
-    /// </summary>
-    /// <returns>True: it has ended as lost, and must not be armed again.</returns>
+    /// <summary>Handles an attempt that its executor does not know. Normally it never started, but after a rollback it may have finished and been acknowledged.</summary>
+    /// <returns>True if the attempt was ended as lost and must not be armed again.</returns>
     internal static bool EndIfInDoubt(Decision decision, OpenAttempt attempt)
     {
         if (Of(decision) is not { } rollback || attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At) return false;
@@ -56,7 +54,7 @@ public static class Rollbacks
             ? rollback
             : null;
 
-    // A parent that runs again for the missing window must not repeat this job. What a person starts after the rollback does run it.
+    // A parent that runs again for the missing window must not repeat this job. A manual run after the rollback does trigger it.
     private static bool MayHaveRun(Join join, StoreRollback rollback) =>
         join.At <= rollback.At || (join is { Suffix.Length: 0, Again: false } && join.Due <= rollback.Through);
 }

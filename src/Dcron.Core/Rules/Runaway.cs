@@ -3,23 +3,20 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The guard against a job that fires far beyond its own rate, whatever makes it: it is paused, and says so. What a catch-up runs is
-/// bounded already and does not count, nor do backfills, runs that are forced, nor retries, which belong to an execution.
-/// </summary>
+/// <summary>Pauses a job that runs far more often than its schedule allows, whatever the cause. Catch-ups are already bounded and do not count, nor do backfills, forced runs or retries.</summary>
 public static class Runaway
 {
-    /// <summary>Who such a pause is by.</summary>
+    /// <summary>The author recorded for such a pause.</summary>
     public const string By = Definitions.Pause.ByRunawayGuard;
 
-    /// <summary>Pauses the job if it is a runaway.</summary>
+    /// <summary>Pauses the job if it exceeds its rate limit.</summary>
     internal static void Guard(Decision decision)
     {
         if (decision.State is { Deleted: false } job && WhyOver(job, decision.Context, job.Rate) is { } reason) Pause(decision, reason);
     }
 
-    /// <summary>Whether the job may be run now, as somebody asks; if that makes it a runaway, it is paused.</summary>
-    /// <returns>Why not; null: it may.</returns>
+    /// <summary>Checks a requested run against the rate limit, and pauses the job if the run would exceed it.</summary>
+    /// <returns>The reason for refusing the run, or null if it is allowed.</returns>
     internal static string? Refuse(Decision decision)
     {
         var job = decision.Job;
@@ -32,7 +29,7 @@ public static class Runaway
 
     private static void Pause(Decision decision, string reason)
     {
-        // A pause of its own holds it already, and is not replaced by one that says less.
+        // Keep the job's own pause, which is more informative than this one.
         if (decision.Job.Pause is { Rule: null }) return;
         Pauses.Hold(decision, new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = By });
     }
@@ -46,7 +43,7 @@ public static class Runaway
         limit = context.Runaway.Floor;
         if (limit == 0 || count <= limit) return false;
 
-        // Its schedule has to be asked only now, and only for as many due times as would allow what there is.
+        // Evaluate the schedule only above the floor, and only for as many due times as would justify the count.
         var factor = context.Runaway.Factor;
         var enough = (count + factor - 1) / factor;
         var (from, through) = (job.Rate.Since - MisfirePolicy.Threshold, context.Horizon);
@@ -55,9 +52,9 @@ public static class Runaway
     }
 }
 
-/// <summary>How much beyond its own rate a job is allowed in one minute.</summary>
-/// <param name="Factor">Times the due times of its schedule.</param>
-/// <param name="Floor">However few those are, this many; 0: there is no guard.</param>
+/// <summary>The limit on a job's executions per minute.</summary>
+/// <param name="Factor">The allowed multiple of the schedule's number of due times.</param>
+/// <param name="Floor">The number that is allowed regardless of the schedule. 0 disables the guard.</param>
 public sealed record RunawayLimits(int Factor, int Floor)
 {
     public static readonly RunawayLimits Off = new(1, 0);

@@ -4,16 +4,16 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>What a backup keeps of a job, and how the job goes on from there in another cluster.</summary>
+/// <summary>Converts a job's state for a backup, and restores it in another cluster.</summary>
 public static class SavedJobs
 {
     public const string SkipReason = "the job was restored from a backup that is older than this due time; it may have run before the restore";
 
-    /// <summary>Executions that may have started, also of followers that are being told. No restore starts them again.</summary>
+    /// <summary>Executions that may have started, including those of dependent jobs with an undelivered result. A restore never starts them again.</summary>
     public static IEnumerable<ExecutionId> UnderWay(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id)
         .Concat(job.ParentOutbox.Undelivered.SelectMany(end => end.Followers, (end, follower) => new ExecutionId(follower, end.Due, end.Suffix)));
 
-    /// <summary>The job without all that names nodes or messages: what is only armed goes back to the schedule, and the rest counts as settled.</summary>
+    /// <summary>The job's state without references to nodes or messages. Due times that are only armed return to the schedule, and the rest count as settled.</summary>
     public static JobState Of(JobState job, DateTimeOffset now)
     {
         var scheduled = job.Open.Where(open => open.IsScheduled).ToList();
@@ -30,13 +30,13 @@ public static class SavedJobs
             Backfill = job.Backfill is { EndedAt: null } open
                 ? open with { Cancelled = open.Cancelled + open.Running, EndedAt = open.Left.IsEmpty ? now : null }
                 : job.Backfill,
-            // Partitions are read one after another: a follower may have heard a number that its parent would give out again.
+            // Partitions are read one after another, so a dependent job may have seen a result number that its parent would reuse.
             ParentOutbox = ParentOutbox.None,
             FollowerInbox = job.FollowerInbox with { Heard = [] },
         };
     }
 
-    /// <summary>A job in the trash, last updated by its deletion. Null: its document cannot be read any more, so nobody could bring it back.</summary>
+    /// <summary>The state of a job in the trash, with its deletion as the update time. Null if its document is unreadable, so it cannot be restored.</summary>
     public static JobState? Of(DeletedJob job)
     {
         using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());
@@ -57,7 +57,7 @@ public static class SavedJobs
         };
     }
 
-    /// <summary>A job that is there stays as it is, so a restore that was interrupted can be repeated.</summary>
+    /// <summary>Restores a job. An existing job is left unchanged, so an interrupted restore can be repeated.</summary>
     internal static Decision Restore(Decision decision, JobState saved, bool catchesUp)
     {
         var (name, now, present) = (saved.Name, decision.Now, decision.State);
@@ -69,7 +69,7 @@ public static class SavedJobs
         if (saved.Deleted) return decision.Emit(new JobEvent.Deleted(name, saved.UpdatedAt));
 
         if (!catchesUp) LeaveThePast(decision);
-        // By an event, which a release that knows no backups reads too; and not as other pauses begin, which first plan what is overdue.
+        // Emit a Paused event, which releases without backup support also read. Bypass the usual pause rules, which first plan overdue due times.
         if (saved.Pause is { Rule: null } own)
             decision.Emit(new JobEvent.Paused(name, now, own.Reason) { By = own.By, Until = own.Until, ByAdministrator = own.ByAdministrator });
         else if (decision.Context.PauseRules.For(saved.Definition) is { } rule) decision.Emit(Pauses.Held(decision, rule));
@@ -83,7 +83,7 @@ public static class SavedJobs
         var job = decision.Job;
         Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), SkipReason, unintended: false);
         if (job.Backfill is { EndedAt: null }) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
-        // Its followers are not told: one that runs however the chain ends would start.
+        // Do not notify dependent jobs, because one that runs on any outcome would start.
         var cause = Cause.Skipped(job.Name, SkipReason) with { Expected = true };
         foreach (var join in job.FollowerInbox.Joins.Where(join => !join.Settled))
             decision.Emit(new JobEvent.JoinSkipped(job.Name, decision.Now, join.Due, join.Suffix, SkipReason) { Cause = cause });

@@ -3,12 +3,12 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>How many attempts may run at once in the cluster: of all jobs, and of those with a label.</summary>
-/// <param name="Cluster">Of all jobs; 0: no limit.</param>
-/// <param name="Labels">Of the jobs with each label.</param>
+/// <summary>Cluster-wide concurrency limits on running attempts, for all jobs and per label.</summary>
+/// <param name="Cluster">The limit for all jobs, or 0 for none.</param>
+/// <param name="Labels">The limit for the jobs with each label.</param>
 public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int Max)> Labels)
 {
-    /// <summary>The name of the limit for all jobs; that of a label is <c>name=value</c>.</summary>
+    /// <summary>The name of the limit for all jobs. A label's limit is named <c>name=value</c>.</summary>
     public const string AllJobs = "cluster";
 
     public static readonly SlotLimits None = new(0, []);
@@ -17,7 +17,7 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
     public IEnumerable<(string Name, int Max)> All =>
         (Cluster > 0 ? [(AllJobs, Cluster)] : Enumerable.Empty<(string, int)>()).Concat(Labels.Select(l => (l.Label.ToString(), l.Max)));
 
-    /// <summary>The names of the limits that a job falls under; mostly none.</summary>
+    /// <summary>The names of the limits that apply to a job. Usually empty.</summary>
     public ImmutableArray<string> Of(JobDefinition job)
     {
         if ((Cluster == 0 && Labels.IsEmpty) || job.IsLocal) return [];
@@ -29,10 +29,10 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
     }
 }
 
-/// <summary>What one job takes and wants of the slots under its limits.</summary>
+/// <summary>The slots that one job uses and requests.</summary>
 /// <param name="Limits">The names of its limits.</param>
-/// <param name="Taken">Attempts that are on a node and not over.</param>
-/// <param name="Waiting">What could be placed if it had a slot.</param>
+/// <param name="Taken">The number of placed, unfinished attempts.</param>
+/// <param name="Waiting">The attempts that are waiting only for a slot.</param>
 public sealed record JobSlots(JobId Job, ImmutableArray<string> Limits, int Priority, int Taken, ImmutableArray<SlotRequest> Waiting)
 {
     public bool Equals(JobSlots? other) =>
@@ -41,6 +41,6 @@ public sealed record JobSlots(JobId Job, ImmutableArray<string> Limits, int Prio
     public override int GetHashCode() => HashCode.Combine(Job, Taken, Waiting.Length);
 }
 
-/// <param name="From">When it was to start.</param>
-/// <param name="Weight">Of how many slots it needs: more than one where it runs on several nodes.</param>
+/// <param name="From">The attempt's planned start time.</param>
+/// <param name="Weight">The number of slots needed: more than one if it runs on several nodes.</param>
 public readonly record struct SlotRequest(AttemptId Attempt, DateTimeOffset From, int Weight);

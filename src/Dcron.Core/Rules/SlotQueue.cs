@@ -2,13 +2,10 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Who may run next under the limits: by priority, then by time, then by name. What the jobs tell is all it knows, so it is made anew by
-/// every scheduler; it grants nothing before every partition has told what runs already.
-/// </summary>
+/// <summary>Grants concurrency slots by priority, then start time, then name. It has no durable state: each new scheduler rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running attempts.</summary>
 public sealed class SlotQueue(SlotLimits limits, int partitions)
 {
-    // Longer than that nothing stands still for one that needs several: what it waits for may hang.
+    // How long free slots are reserved for a request that needs several. It is limited because the attempts that it waits for may hang.
     private static readonly TimeSpan KeepFor = TimeSpan.FromMinutes(10);
 
     private readonly ImmutableArray<(string Name, int Max)> all = [.. limits.All];
@@ -19,11 +16,11 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     private readonly HashSet<int> told = [];
     private readonly List<Grant> granted = [];
 
-    // Since when something free has stood still at a limit, and for whom first: that one may have waited in line for long before.
+    // Per limit, since when free slots have been reserved, and for which attempt first. That attempt may have been queued long before.
     private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> still = new(StringComparer.Ordinal);
     private long lastGrant;
 
-    /// <summary>A partition that has come up tells everything it has.</summary>
+    /// <summary>Discards a partition's state when it starts, before it reports all its jobs.</summary>
     public void Begin(int partition)
     {
         told.Add(partition);
@@ -31,7 +28,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         foreach (var job in jobs.Keys.Where(j => j.PartitionOf(partitions) == partition).ToList()) Forget(job);
     }
 
-    /// <summary>A partition tells how some of its jobs stand by now, and up to which grant it has heard.</summary>
+    /// <summary>Applies a partition's report of changed jobs and of the last grant that it received.</summary>
     public void Note(int partition, long heard, IEnumerable<JobSlots> changed)
     {
         foreach (var job in changed)
@@ -43,11 +40,11 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
             foreach (var request in job.Waiting) waiting.Add(new Place(job.Priority, request, job.Limits));
         }
 
-        // What has come of these is in what the jobs tell.
+        // The report already reflects these grants.
         foreach (var grant in granted.Where(g => g.Partition == partition && g.Number <= heard).ToList()) Void(grant);
     }
 
-    /// <summary>Gives what is free to those whose turn it is.</summary>
+    /// <summary>Grants free slots to the next waiting requests.</summary>
     public ImmutableArray<Grant> GrantNext(DateTimeOffset now)
     {
         if (told.Count < partitions || waiting.Count == 0) return [];
@@ -78,7 +75,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     public ImmutableArray<LimitView> Limits =>
         [.. all.Select(l => new LimitView(l.Name, l.Max, taken[l.Name], wanted[l.Name]))];
 
-    /// <summary>Who waits, in the order in which they would be served, each with the limits that hold it back.</summary>
+    /// <summary>The waiting requests in queue order, each with the limits that block it.</summary>
     public IEnumerable<QueuedView> Queued(DateTimeOffset now)
     {
         var position = 0;
@@ -99,8 +96,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
 
     private bool IsGranted(Place place) => granted.Exists(g => g.Place.Request.Attempt == place.Request.Attempt);
 
-    // The limits that hold a place back. Where one has no room for it, what gets free there is kept for it: a job on several nodes would
-    // else wait for as long as smaller ones come after it.
+    // The limits that block an entry. Slots that become free under a full limit are reserved for it, or smaller jobs could starve a multi-node job.
     private List<string> Lacking(Place place, Dictionary<string, AttemptId> kept, DateTimeOffset now)
     {
         var lacking = new List<string>();
@@ -114,14 +110,14 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         return lacking;
     }
 
-    // Those that wait beside the first have had the same time.
+    // Requests that waited alongside the first share its reservation period.
     private DateTimeOffset StillSince(string limit, Place place, DateTimeOffset now) =>
         !still.TryGetValue(limit, out var stands) ? now : stands.Since > place.Request.From ? stands.Since : place.Request.From;
 
     private string KeptFor(string limit, Place place, Dictionary<string, AttemptId> kept) =>
         Fits(limit, place.Request.Weight) ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots" : "";
 
-    // One that needs more than there are takes all of them, or it would wait for ever.
+    // A request larger than the limit takes all slots, or it would wait forever.
     private bool Fits(string limit, int weight) => taken[limit] + Math.Min(weight, MaxOf(limit)) <= MaxOf(limit);
 
     private int MaxOf(string limit)
@@ -153,7 +149,6 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         }
     }
 
-    /// <summary>A place in the queue.</summary>
     public sealed record Place(int Priority, SlotRequest Request, ImmutableArray<string> Limits) : IComparable<Place>
     {
         public int CompareTo(Place? other)
@@ -165,16 +160,16 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         }
     }
 
-    /// <summary>A slot for one who waits.</summary>
-    /// <param name="Number">Grows with each grant; a partition tells up to which it has heard.</param>
+    /// <summary>A slot granted to a waiting request.</summary>
+    /// <param name="Number">Increases with each grant. A partition reports the highest number that it has received.</param>
     public sealed record Grant(int Partition, long Number, Place Place);
 }
 
-/// <summary>A limit as it is shown.</summary>
-/// <param name="Waiting">Attempts under it that wait, for this limit or another.</param>
+/// <summary>A concurrency limit and its usage, for display.</summary>
+/// <param name="Waiting">The number of attempts under this limit that are waiting, for it or for another limit.</param>
 public sealed record LimitView(string Name, int Max, int Taken, int Waiting);
 
-/// <summary>One who waits for a slot.</summary>
-/// <param name="Position">1: the next.</param>
-/// <param name="Since">When it was to start.</param>
+/// <summary>An execution that is waiting for a slot.</summary>
+/// <param name="Position">The position in the queue, starting at 1.</param>
+/// <param name="Since">The planned start time.</param>
 public sealed record QueuedView(int Position, ExecutionId Execution, int Priority, DateTimeOffset Since, string Reason);

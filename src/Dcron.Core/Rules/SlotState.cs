@@ -4,7 +4,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>What a partition knows of slots. Not durable: what is on a node takes a slot, and who waits asks again.</summary>
+/// <summary>A partition's view of concurrency slots. It need not be durable: placed attempts imply used slots, and waiting attempts request theirs again.</summary>
 public sealed class SlotState(SlotLimits limits)
 {
     private readonly HashSet<AttemptId> granted = [];
@@ -14,30 +14,30 @@ public sealed class SlotState(SlotLimits limits)
     /// <summary>After a change, call <see cref="Change"/> for each job whose limits differ.</summary>
     public SlotLimits Limits { get; set; } = limits;
 
-    /// <summary>False: there are no limits, and no job is still counted under an earlier one.</summary>
+    /// <summary>False if there are no limits and no job is still counted under a removed one.</summary>
     public bool IsInUse => Limits.Cluster > 0 || !Limits.Labels.IsEmpty || told.Count > 0;
 
     /// <summary>The latest <see cref="Change"/> of each job that holds a slot or waits for one.</summary>
     public IEnumerable<JobSlots> Told => told.Values;
 
-    /// <summary>Whether a job is under any limit. Such a job is not armed ahead: who gets a slot is decided when it is due.</summary>
+    /// <summary>Whether any limit applies to a job. Such a job is not armed ahead, because slots are granted at the due time.</summary>
     public bool IsLimited(JobDefinition job) => !Limits.Of(job).IsEmpty;
 
     public ImmutableArray<string> LimitsOf(JobDefinition job) => Limits.Of(job);
 
     public bool IsGranted(AttemptId attempt) => granted.Contains(attempt);
 
-    /// <summary>When the attempt last had a node and waited only for a slot; null: never.</summary>
+    /// <summary>When the attempt last had an eligible node and waited only for a slot, or null if it never did.</summary>
     public DateTimeOffset? AskedAt(AttemptId attempt) => asked.TryGetValue(attempt, out var at) ? at : null;
 
     public void Give(AttemptId attempt) => granted.Add(attempt);
 
-    /// <summary>Grants are for the present round; what they did not place waits again.</summary>
+    /// <summary>Grants last for one planning round. An attempt that was not placed requests a slot again.</summary>
     public void TakeBack() => granted.Clear();
 
-    /// <summary>How a job stands, where that differs from what was told last; null: it does not.</summary>
-    /// <param name="after">The job as it is now; null: it is gone.</param>
-    /// <param name="stands">Nothing of it is placed for now, so a slot would be of no use to it. So it is also while it is revoked.</param>
+    /// <summary>Records and returns the job's slot usage if it differs from the last report, or else returns null.</summary>
+    /// <param name="after">The job's current state, or null if it no longer exists.</param>
+    /// <param name="stands">Whether the job's placement is suspended, so it should request no slots. The same applies during a revocation.</param>
     public JobSlots? Change(JobId id, JobState? after, PlanningContext context, bool stands = false)
     {
         var slots = Of(id, after, context);
@@ -62,7 +62,7 @@ public sealed class SlotState(SlotLimits limits)
             foreach (var attempt in open.Attempts)
             {
                 if (attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking) taken++;
-                // Before its time it would hold a slot for nothing.
+                // Before its start time, the attempt would hold a slot without running.
                 if (attempt.Phase != AttemptPhase.Unplaced || attempt.StartAt > context.Now) continue;
                 if (OverlapRules.PlaceOf(job, context, open, attempt.Id).WaitsFor is not null) continue;
                 if (PendingPlacement.Weight(job, context, open, attempt) is not (> 0 and var weight)) continue;

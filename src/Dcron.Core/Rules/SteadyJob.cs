@@ -6,12 +6,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// A job that is due so often that several executions are armed, and to which nothing happens but that they succeed in turn. It makes the
-/// events that the rules would make, and keeps what they change in place: as a <see cref="JobState"/> each fire would leave a dozen objects
-/// for the collector to move. Whatever else happens it declines, and the rules go on from its <see cref="State"/>.
-/// </summary>
-/// <remarks>A short cut, and no rule of its own: SteadyJobSpec holds events and state to those of the rules.</remarks>
+/// <summary>A fast path for a job that is due so often that several executions are armed, and whose executions simply succeed in order. It emits the same events as the rules, but mutates its state in place, because updating a <see cref="JobState"/> allocates a dozen objects per execution. It declines any other case, and the rules then continue from its <see cref="State"/>.</summary>
+/// <remarks>This is only an optimization. SteadyJobSpec verifies that its events and state equal those of the rules.</remarks>
 public sealed class SteadyJob
 {
     private const int MinArmed = 2;
@@ -33,12 +29,12 @@ public sealed class SteadyJob
         (cursor, recent, rate, NextDue, firstDue) = (job.Cursor, job.Recent, job.Rate, job.NextDue, job.Open[0].Due);
         durations = job.Counters.Durations;
 
-        // With room for those that are planned before the first has ended.
+        // Leave room for executions planned before the first one ends.
         armed = new Queue<SteadyFire>(job.Open.Length + 2);
         foreach (var open in job.Open) armed.Enqueue(SteadyFire.Of(open.Attempts[0]));
     }
 
-    /// <summary>The job as it was when it became steady, without its executions. Definition and revision are those of now.</summary>
+    /// <summary>The job's state on entering the fast path, without its executions. Its definition and revision are still current.</summary>
     public JobState Before { get; }
 
     public DateTimeOffset? NextDue { get; private set; }
@@ -48,18 +44,18 @@ public sealed class SteadyJob
     /// <summary>Whether its oldest open execution was due by this instant.</summary>
     public bool WasDueBy(DateTimeOffset instant) => armed.TryPeek(out var oldest) && oldest.Due <= instant.UtcTicks;
 
-    /// <summary>Whether it has open executions, and all were due in this time.</summary>
+    /// <summary>Whether it has open executions, and all of them are due within this range.</summary>
     public bool IsArmedWithin(DateTimeOffset after, DateTimeOffset through) => armed.Count > 0 && !WasDueBy(after) && cursor <= through;
 
-    /// <summary>What the rules would have made of it by now.</summary>
+    /// <summary>The current state, as the rules would have computed it.</summary>
     public JobState State => state ??= ToState();
 
     private (DateTimeOffset Due, DateTimeOffset At) Latest => last[(succeeded - 1) % last.Length];
 
-    // Whoever must not overlap has its turn from here on.
+    // Earliest start for a job that forbids overlap.
     private DateTimeOffset TurnAt => succeeded > 0 ? Latest.At : Before.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
 
-    /// <summary>Null: it is not steady.</summary>
+    /// <summary>Returns null if the job does not qualify for the fast path.</summary>
     public static SteadyJob? Of(JobState job, PlanningContext context) =>
         job is { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, FollowerInbox.Joins.IsEmpty: true }
             and { Backfill: null or { EndedAt: not null }, Last: [] or [{ Outcome: Outcome.Succeeded }, ..] }
@@ -70,13 +66,13 @@ public sealed class SteadyJob
             ? new SteadyJob(job)
             : null;
 
-    /// <summary>Plans <see cref="NextDue"/>. Null: it lies beyond the horizon, or the rules have to decide about it.</summary>
+    /// <summary>Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full rules.</summary>
     public JobEvent.ExecutionPlanned? Plan(PlanningContext context)
     {
         if (NextDue is not { } due || due > context.Horizon || due <= context.Rollback?.Through) return null;
         if (context.Runaway.Floor > 0 && rate.Count > context.Runaway.Floor) return null;
         var definition = Before.Definition;
-        // What is merely late is planned here too: a scheduler that is behind must not become slower by that.
+        // Plan slightly late due times here too, so that a lagging scheduler does not slow down further.
         if (Misfires.IsMisfire(due, context.Now) || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < TurnAt))) return null;
         var id = ExecutionId.Scheduled(definition.Name, due);
         if (NodeFor(id, context) is not { } node) return null;
@@ -88,7 +84,7 @@ public sealed class SteadyJob
         return new JobEvent.ExecutionPlanned(id.Job, context.Now, id, Trigger.Schedule, [attempt]);
     }
 
-    /// <summary>Ends the oldest execution. Null: the result is of another, or no plain success, and the rules have to decide about it.</summary>
+    /// <summary>Ends the oldest execution as succeeded. Returns null if the result needs the full rules, because it is for another execution or is not a plain success.</summary>
     public SteadyEnd? Succeed(Incarnation on, AttemptId id, AttemptResult result, PlanningContext context)
     {
         var (job, due, now) = (id.Execution.Job, id.Execution.Due, context.Now);
@@ -102,7 +98,6 @@ public sealed class SteadyJob
         return new SteadyEnd(job, Before.Revision, fire, result, now);
     }
 
-    /// <summary>Whether this attempt is armed on this process.</summary>
     public bool Has(Incarnation on, AttemptId id)
     {
         foreach (var fire in armed)
@@ -117,13 +112,13 @@ public sealed class SteadyJob
         return false;
     }
 
-    /// <summary>Where it is armed.</summary>
+    /// <summary>The processes on which its attempts are armed.</summary>
     public IEnumerable<Incarnation> Processes => armed.Select(fire => fire.On);
 
-    /// <summary>Whether the execution has come to its end since the job is steady.</summary>
+    /// <summary>Whether the execution ended while the job was on the fast path.</summary>
     public bool HasEnded(ExecutionId id) => succeeded > 0 && id.Suffix is "" && id.Due >= firstDue && id.Due <= Latest.Due;
 
-    /// <summary>Whether this is its <see cref="State"/>, which no rule has changed.</summary>
+    /// <summary>Whether <paramref name="job"/> is still this instance's <see cref="State"/>, unchanged by any rule.</summary>
     public bool Is(JobState? job) => job is not null && ReferenceEquals(job, state);
 
     private static bool IsAllPlain(JobState job)

@@ -6,10 +6,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>Who may change the job of a watched crontab line, and how.</summary>
+/// <summary>Restricts changes to the job of a watched crontab line.</summary>
 public static class WatchedJobs
 {
-    /// <summary>The fields that a node may declare, and no others. Null: the job is not a line of this node.</summary>
+    /// <summary>Copies only the fields that a node may declare. Returns null if the job is not a valid line of this node.</summary>
     public static JobDefinition? Admit(JobDefinition job, string node) =>
         job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule } || holder != node || !WatchedNames.IsValid(job)
             ? null
@@ -28,7 +28,7 @@ public static class WatchedJobs
                 Timeout = job.Timeout,
             };
 
-    /// <summary>Why a client's command is refused; null: it is not.</summary>
+    /// <summary>Returns the refusal of a client's command, or null if the command is allowed.</summary>
     /// <param name="hasDeclared">Whether a node is connected. A job whose nodes are all gone may be deleted.</param>
     public static JobReply? Refuse(JobCommand command, JobState? job, Func<string, bool> hasDeclared)
     {
@@ -53,7 +53,7 @@ public static class WatchedJobs
         return why is null ? null : new JobReply.Refused(why);
     }
 
-    // Previews and bulk changes give these reasons without sending a command. Null: the restriction does not apply to the job.
+    // Previews and bulk changes use these reasons without sending a command. Each is null if the restriction does not apply.
     public static string? WhyReadOnly(JobDefinition job) =>
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; edit that file instead";
 

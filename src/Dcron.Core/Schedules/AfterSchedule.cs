@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>How a parent must have ended for what comes after it to run. The numbers are a wire contract: append only.</summary>
+/// <summary>The parent outcome that triggers a dependent job. The numbers are a wire contract: append only.</summary>
 public enum AfterOn
 {
     Success = 0,
@@ -14,28 +14,25 @@ public enum AfterOn
     Done = 2,
 }
 
-/// <summary>Of how many parents. The numbers are a wire contract: append only.</summary>
+/// <summary>How many parents must meet the condition. The numbers are a wire contract: append only.</summary>
 public enum AfterJoin
 {
-    /// <summary>Once every parent has ended as wanted.</summary>
+    /// <summary>Runs once every parent has met the condition.</summary>
     All = 0,
 
-    /// <summary>Once, when the first parent has ended as wanted.</summary>
+    /// <summary>Runs once, when the first parent meets the condition.</summary>
     Any = 1,
 }
 
-/// <summary>
-/// <c>after</c>: never due by time; the job runs when other jobs have ended, for the due time that they ran for. Its text is for people:
-/// a job document writes and reads it as an object.
-/// </summary>
+/// <summary>The <c>after</c> schedule, which has no due times of its own. The job runs when its parents have ended, for their due time. Its text is only for display: a job document stores it as an object.</summary>
 public sealed class AfterSchedule : Schedule
 {
-    /// <summary>More parents than this are refused.</summary>
+    /// <summary>The maximum number of parents.</summary>
     public const int MaxJobs = 20;
 
     private const string Start = "after ";
 
-    /// <param name="jobs">At least one, each once.</param>
+    /// <param name="jobs">At least one, without duplicates.</param>
     public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join) : base(Describe(jobs, on, join), null) =>
         (Jobs, On, Join) = (jobs, on, join);
 
@@ -46,7 +43,7 @@ public sealed class AfterSchedule : Schedule
 
     public AfterJoin Join { get; }
 
-    /// <summary>Whether a recorded text is that of such a schedule.</summary>
+    /// <summary>Whether a recorded schedule text belongs to an <c>after</c> schedule.</summary>
     public static bool IsText(string text) => text.StartsWith(Start, StringComparison.Ordinal);
 
     public override DateTimeOffset? Next(DateTimeOffset after) => null;

@@ -3,7 +3,7 @@ using Cronos;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>The fields of one cron expression, in the spelling Cronos reads.</summary>
+/// <summary>The fields of one cron expression, normalized to the syntax of Cronos.</summary>
 internal sealed class CronFields
 {
     public static readonly ImmutableArray<(string Name, int First, int Last)> Known =
@@ -19,10 +19,7 @@ internal sealed class CronFields
 
     public bool Spreads => this.fields.Any(each => each[0] == 'H');
 
-    /// <summary>
-    /// Whether the expression repeats within a day (a star, a range or a step for the hour, the minute or the second), as against naming
-    /// fixed times of day. The two differ where clocks are set back.
-    /// </summary>
+    /// <summary>Whether the expression repeats within a day (a star, range or step in the hour, minute or second), rather than naming fixed times. The two behave differently when clocks are set back.</summary>
     public bool Repeats => this.fields.SkipLast(3).Any(each => each.AsSpan().IndexOfAny("*?-/") >= 0);
 
     public override string ToString() => string.Join(' ', this.fields);
@@ -33,7 +30,7 @@ internal sealed class CronFields
     public static string EitherDay(string[] fields) =>
         string.Join(' ', [.. fields[..^1], "*", $"{UnionSchedule.Separator}", .. fields[..^3], "*", fields[^2], fields[^1]]);
 
-    /// <summary>Null, with every wrong field among the problems, when Cronos would not read it.</summary>
+    /// <summary>Returns null if Cronos rejects the expression, and adds a problem for each invalid field.</summary>
     public static CronFields? Read(string text, JobId job, List<Problem> problems)
     {
         var given = Split(text);
@@ -47,7 +44,7 @@ internal sealed class CronFields
         var spelled = new CronFields([.. given.Select((each, i) => Spell(each, first + i, job))]);
         if (CronExpression.TryParse(spelled.ToString(), spelled.Format, 0, out _)) return spelled;
 
-        // One by one, so that every wrong field is named.
+        // Check the fields separately, so that every invalid one is reported.
         for (var i = 0; i < given.Length; i++)
         {
             if (Wrong(given.Length, i, spelled.fields[i]) is not { } wrong) continue;
@@ -58,7 +55,7 @@ internal sealed class CronFields
         return null;
     }
 
-    // Cronos reads no star inside a list and no small h; '~' is our second spelling of H.
+    // Cronos accepts neither a star inside a list nor a lower-case h. '~' is Dcron's alias for H.
     private static string Spell(string field, int position, JobId job)
     {
         if (HashRanges.AreIn(field)) field = HashRanges.Resolve(field, position, job) ?? field;
@@ -88,7 +85,7 @@ internal sealed class CronFields
         }
     }
 
-    // "The given cron expression has an invalid format. Minutes: Value must be a number between 0 and 59 (all inclusive)."
+    // Extracts the reason from a Cronos message such as "The given cron expression has an invalid format. Minutes: Value must be a number between 0 and 59 (all inclusive)."
     private static string Reason(string message)
     {
         var start = message.IndexOf(": ", StringComparison.Ordinal);

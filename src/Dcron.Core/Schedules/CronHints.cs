@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>What somebody probably meant by a text that is no cron expression.</summary>
+/// <summary>Suggestions for text that is not a valid cron expression.</summary>
 internal static class CronHints
 {
     private const string Words = "; plain English is not supported, so use cron syntax";
 
-    /// <summary>Begins with a semicolon; empty where nothing comes to mind.</summary>
+    /// <summary>A hint that begins with a semicolon, or empty if there is none.</summary>
     public static string Of(string text)
     {
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var minutes) && minutes > 0) return $"; for every {minutes} minutes write {EverySchedule.Word} {minutes}m";
@@ -16,11 +16,11 @@ internal static class CronHints
         return IsProse(text) ? Words : "";
     }
 
-    /// <summary>Whether it begins with a word that is no name in a cron expression.</summary>
+    /// <summary>Whether the text begins with a word that cannot be a cron name.</summary>
     public static bool IsProse(string text) => text.Split(' ', '\t')[0] is { Length: > 3 } word && word.All(char.IsLetter);
 
-    /// <summary>Null unless the field is a star with a step that leads out of it: there cron would start anew each time.</summary>
-    /// <param name="field">0: second, 1: minute, 2: hour.</param>
+    /// <summary>A hint for a star whose step exceeds the field's range, where cron would restart the count each time. Null for any other field.</summary>
+    /// <param name="field">0 for the second, 1 for the minute, 2 for the hour.</param>
     public static string? OfStep(string text, int field)
     {
         if (field > 2 || !text.StartsWith("*/", StringComparison.Ordinal) || !int.TryParse(text.AsSpan(2), NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return null;

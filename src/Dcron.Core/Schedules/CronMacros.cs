@@ -1,6 +1,6 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>The words that stand for a cron expression. They mean exactly that expression: only <c>H</c> spreads load.</summary>
+/// <summary>Macros such as <c>@daily</c>. Each means exactly its cron expression, without load spreading, which only <c>H</c> provides.</summary>
 internal static class CronMacros
 {
     private static readonly Dictionary<string, string> Meanings = new()

@@ -2,19 +2,8 @@ using Cronos;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// A cron expression of 5 fields, or 6 with leading seconds, as Cronos reads them; also the words such as <c>@daily</c>. A day must
-/// satisfy the day of month, the month and the day of week alike. <c>H</c> (or <c>~</c>) is one slot, chosen by the job's name alone;
-/// <c>H(0-7)</c> is one within a range.
-/// </summary>
-/// <remarks>
-/// <para>Where clocks are set forward: times of day that do not exist that day are due together, once, at the first instant after the
-/// gap; so New York's <c>30 2 * * *</c> is due at 03:00, and <c>20 * * * *</c> at 01:20, 03:00 and 03:20.</para>
-/// <para>Where clocks are set back: an expression that repeats within the day (a star, a range or a step for the hour, the minute or the
-/// second) keeps its pace and is due in both passes of the repeated hour; one that names fixed times is due in the first pass only.</para>
-/// <para>This is the rule of Cronos, but only its calendar is used: its own zone arithmetic goes back in time in zones whose standard
-/// offset changes (Africa/Casablanca, Pacific/Apia) and leaves out the repeated hour in Europe/Dublin.</para>
-/// </remarks>
+/// <summary>A cron expression in Cronos syntax, with 5 fields or 6 with leading seconds, or a macro such as <c>@daily</c>. The day of month, month and day of week must all match. <c>H</c> (or <c>~</c>) is a value derived from the job's name, and <c>H(0-7)</c> is such a value within a range.</summary>
+/// <remarks><para>When clocks are set forward, the skipped times are due once, at the first instant after the gap. In New York, <c>30 2 * * *</c> is then due at 03:00, and <c>20 * * * *</c> at 01:20, 03:00 and 03:20.</para> <para>When clocks are set back, an expression that repeats within the day (a star, range or step in the hour, minute or second) is due in both passes of the repeated hour. One with fixed times is due only in the first pass.</para> <para>These are the rules of Cronos, but only its calendar is used. Its own time zone arithmetic goes back in time in zones whose standard offset changes (Africa/Casablanca, Pacific/Apia), and omits the repeated hour in Europe/Dublin.</para></remarks>
 public sealed class CronSchedule : Schedule
 {
     internal const string Example = "30 4 * * MON-FRI";
@@ -26,10 +15,10 @@ public sealed class CronSchedule : Schedule
     private CronSchedule(string text, string? timeZone, string spelled, CronExpression expression, bool repeats, ZoneClock zone) : base(text, timeZone) =>
         (Expression, this.expression, this.repeats, this.zone) = (spelled, expression, repeats, zone);
 
-    /// <summary>The fields as Cronos reads them, also of a word such as <c>@daily</c>.</summary>
+    /// <summary>The normalized Cronos expression, with any macro expanded.</summary>
     internal string Expression { get; }
 
-    /// <summary>Its due times depend on the name of its job.</summary>
+    /// <summary>Whether the due times depend on the job's name.</summary>
     internal bool Spreads { get; private init; }
 
     /// <summary>cron's term for a line whose minute or hour starts with a star.</summary>
@@ -58,7 +47,7 @@ public sealed class CronSchedule : Schedule
         if (CronFields.Read(expression, context.Job, problems) is not { } fields) return null;
 
         var spelled = fields.ToString() is var anew && anew != text ? anew : text;
-        // The upper half of the hash: the lower one chooses the job's partition.
+        // Use the upper half of the hash, because the lower half selects the job's partition.
         var cron = fields.Spreads
             ? CronExpression.Parse(spelled, fields.Format, (int)(StableHash.Of(context.Job.ToString()) >> 33))
             : CronExpression.Parse(spelled, fields.Format);
@@ -72,7 +61,7 @@ public sealed class CronSchedule : Schedule
         return new CronSchedule(text, context.TimeZone, spelled, cron, fields.Repeats, context.Zone) { Spreads = spreads };
     }
 
-    // Walks from one change of the zone's offset to the next; within such a stretch local time is plain arithmetic.
+    // Walks from one change of the zone's offset to the next. Between changes, local time is UTC plus a constant.
     private long? NextInZone(long after)
     {
         var stretch = this.zone.StretchAt(after);
@@ -96,7 +85,7 @@ public sealed class CronSchedule : Schedule
         return null;
     }
 
-    // Cronos as a calendar: its "UTC" is whatever clock the ticks are of.
+    // Uses Cronos only as a calendar, by passing it local ticks as if they were UTC.
     private long? NextLocal(long ticks, bool inclusive) =>
         ticks > ZoneClock.LastTick ? null : this.expression.GetNextOccurrence(new DateTime(Math.Max(ticks, 0), DateTimeKind.Utc), inclusive)?.Ticks;
 }

@@ -3,19 +3,19 @@ using System.Globalization;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>The values that one field of a cron expression stands for, as far as these are plain numbers.</summary>
+/// <summary>Expands a cron field to its numeric values.</summary>
 internal static class CronValues
 {
-    /// <summary>The last day of the week. It is also the first: its value is 0.</summary>
+    /// <summary>The alternative number for Sunday, whose canonical value is 0.</summary>
     public const int SundayAgain = 7;
 
     private static readonly string[] Names = ["", "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
     private static readonly string[] Days = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
-    /// <param name="field">Spelled as Cronos reads it.</param>
+    /// <param name="field">In Cronos syntax.</param>
     /// <param name="last">59, 23, 31, 12, or <see cref="SundayAgain"/> for the day of the week.</param>
-    /// <param name="values">Ascending; all of them for a star.</param>
-    /// <returns>False where the field needs more than numbers: <c>L</c>, <c>W</c>, <c>#</c>, <c>H</c>.</returns>
+    /// <param name="values">In ascending order. A star yields all values.</param>
+    /// <returns>False if the field uses <c>L</c>, <c>W</c>, <c>#</c> or <c>H</c>.</returns>
     public static bool TryRead(string field, int first, int last, [NotNullWhen(true)] out int[]? values)
     {
         var found = new SortedSet<int>();
@@ -44,14 +44,14 @@ internal static class CronValues
         }
 
         if (!Number(ends[1], last, out var to)) return false;
-        // Cronos leaves days out where a range goes back from the second Sunday in steps: that is told as it stands.
+        // Cronos omits days in a stepped range that wraps around from Sunday as 7, so do not expand such a range.
         if (stepped && to < from && from == last && last == SundayAgain) return false;
-        // Backwards it goes over the end: 22-2 is late in the evening until early in the morning.
+        // A descending range wraps around: 22-2 runs from late evening to early morning.
         count = to >= from ? to - from + 1 : Round(first, last) - (from - to) + 1;
         return true;
     }
 
-    // How many values there are until they begin again.
+    // The number of distinct values before the field wraps around.
     private static int Round(int first, int last) => last == SundayAgain ? 7 : last - first + 1;
 
     public static bool Number(string text, int last, out int number)

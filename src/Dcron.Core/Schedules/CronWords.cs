@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Cron expressions as people say them.</summary>
+/// <summary>Describes cron expressions in English.</summary>
 internal static class CronWords
 {
-    // More times of day than this are no sentence any more.
+    // The maximum number of times of day to list individually.
     private const int MaxTimes = 4;
     private const int MaxDays = 8;
 
     private static readonly string[] Ordinals = ["first", "second", "third", "fourth", "fifth"];
 
-    /// <param name="expression">Five fields, or six with seconds first, spelled as Cronos reads them.</param>
+    /// <param name="expression">Five fields, or six with seconds first, in Cronos syntax.</param>
     public static string Of(string expression)
     {
         var fields = expression.Split(' ');
@@ -22,7 +22,7 @@ internal static class CronWords
         return $"{(days.Length == 0 ? "every day" : days)} {times}";
     }
 
-    /// <summary>Repeat: the words say how often, not only when.</summary>
+    /// <summary><c>Repeat</c> is true if the text states a frequency rather than fixed times.</summary>
     private static (string Words, bool Repeat) Times(string second, string minute, string hour)
     {
         if (!CronValues.TryRead(second, 0, 59, out var seconds) || !CronValues.TryRead(minute, 0, 59, out var minutes) || !CronValues.TryRead(hour, 0, 23, out var hours))
@@ -127,7 +127,7 @@ internal static class CronWords
         return number.ToString(CultureInfo.InvariantCulture) + ending;
     }
 
-    // The distance at which they follow each other all the way round, from zero on.
+    // The interval between the values if they start at zero and are evenly spaced over the whole cycle, or else null.
     private static int? Step(int[] values, int round) =>
         round % values.Length == 0 && values.Select((v, i) => v == i * (round / values.Length)).All(fits => fits) ? round / values.Length : null;
 

@@ -1,9 +1,6 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// <c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. The phase depends on nothing else, so an edit, a
-/// restart or a new scheduler does not shift it; time zones do not matter to it.
-/// </summary>
+/// <summary><c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. Edits, restarts, failovers and time zones therefore do not shift its due times.</summary>
 public sealed class EverySchedule : Schedule
 {
     public const string Word = "@every";
@@ -24,7 +21,7 @@ public sealed class EverySchedule : Schedule
         return next > DateTimeOffset.MaxValue.ToUnixTimeSeconds() ? null : DateTimeOffset.FromUnixTimeSeconds((long)next);
     }
 
-    /// <summary>With <c>from</c> after the period, it is an <see cref="AnchoredSchedule"/>.</summary>
+    /// <summary>Returns an <see cref="AnchoredSchedule"/> if <c>from</c> follows the period.</summary>
     internal static Schedule? Read(string text, string argument, ScheduleParser.Context context, List<Problem> problems)
     {
         var words = CronFields.Split(argument);
@@ -46,7 +43,7 @@ public sealed class EverySchedule : Schedule
         return null;
     }
 
-    // Never negative, also before 1970.
+    // Never negative, even before 1970.
     private long Remainder(long seconds)
     {
         var remainder = seconds % this.seconds;
