@@ -105,8 +105,12 @@ public static class Results
         return false;
     }
 
-    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, Doubt doubt) => doubt == Doubt.AwaitsAll
-        || (doubt == Doubt.AwaitsUnconfirmed && !hasStarted && attempt.Phase == AttemptPhase.Armed && job.Definition.OnLost != OnLost.Rerun);
+    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, Doubt doubt) => doubt switch
+    {
+        Doubt.AwaitsAll => true,
+        Doubt.AwaitsUnconfirmed => !hasStarted && attempt.Phase == AttemptPhase.Armed && job.Definition.OnLost != OnLost.Rerun,
+        _ => false,
+    };
 
     private static void LeaveNode(Decision decision, OpenAttempt attempt)
     {
@@ -204,8 +208,12 @@ public static class Results
     }
 
     // Whether an unstarted attempt of this execution may still start.
-    private static bool MayStart(JobState job, OpenExecution open) =>
-        !job.Deleted && open.KillReason is null && (job.Pause is null || !open.StopsWithPause) && !job.IsOrphan(open);
+    private static bool MayStart(JobState job, OpenExecution open)
+    {
+        if (job.Deleted || open.KillReason is not null) return false;
+        var isPaused = job.Pause is not null && open.StopsWithPause;
+        return !isPaused && !job.IsOrphan(open);
+    }
 
     /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an execution is not rerun.</summary>
     internal static bool IsExcludedDoubt(JobState job, OpenExecution open) =>
@@ -274,8 +282,11 @@ public static class Results
         return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
     }
 
-    private static string WhatHappened(JobState job, OpenExecution open) =>
-        job.Deleted || job.IsOrphan(open) ? "deleted" : job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
+    private static string WhatHappened(JobState job, OpenExecution open)
+    {
+        if (job.Deleted || job.IsOrphan(open)) return "deleted";
+        return job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
+    }
 
     private static OpenAttempt? Find(JobState? job, AttemptId id) => job?.Find(id.Execution)?.Find(id);
 }

@@ -111,8 +111,11 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
     }
 
     // Requests that waited alongside the first share its reservation period.
-    private DateTimeOffset StillSince(string limit, Place place, DateTimeOffset now) =>
-        !still.TryGetValue(limit, out var stands) ? now : stands.Since > place.Request.From ? stands.Since : place.Request.From;
+    private DateTimeOffset StillSince(string limit, Place place, DateTimeOffset now)
+    {
+        if (!still.TryGetValue(limit, out var reservation)) return now;
+        return reservation.Since > place.Request.From ? reservation.Since : place.Request.From;
+    }
 
     private string KeptFor(string limit, Place place, Dictionary<string, AttemptId> kept) =>
         Fits(limit, place.Request.Weight) ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots" : "";

@@ -53,18 +53,26 @@ public sealed class SteadyJob
     private (DateTimeOffset Due, DateTimeOffset At) Latest => last[(succeeded - 1) % last.Length];
 
     // Earliest start for a job that forbids overlap.
-    private DateTimeOffset TurnAt => succeeded > 0 ? Latest.At : Before.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
+    private DateTimeOffset TurnAt
+    {
+        get
+        {
+            if (succeeded > 0) return Latest.At;
+            return Before.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
+        }
+    }
 
     /// <summary>Returns null if the job does not qualify for the fast path.</summary>
-    public static SteadyJob? Of(JobState job, PlanningContext context) =>
-        job is { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, FollowerInbox.Joins.IsEmpty: true }
-            and { Backfill: null or { EndedAt: not null }, Last: [] or [{ Outcome: Outcome.Succeeded }, ..] }
-            and { Definition: { Exclusions: null, Target.Nodes: 1 } }
-        && (job.Definition.Overlap == OverlapPolicy.Allow || OverlapRules.AtExecutor(job.Definition))
-        && !context.Slots.IsLimited(job.Definition) && context.FollowersOf(job.Name).IsEmpty && IsAllPlain(job)
-        && JobFields.OffFastPath.FirstSet(job.Definition) is null
-            ? new SteadyJob(job)
-            : null;
+    public static SteadyJob? Of(JobState job, PlanningContext context)
+    {
+        if (job is not { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, FollowerInbox.Joins.IsEmpty: true }) return null;
+        if (job.Backfill is { EndedAt: null } || job.Last is not ([] or [{ Outcome: Outcome.Succeeded }, ..])) return null;
+        var definition = job.Definition;
+        if (definition is not { Exclusions: null, Target.Nodes: 1 }) return null;
+        if (definition.Overlap != OverlapPolicy.Allow && !OverlapRules.AtExecutor(definition)) return null;
+        if (context.Slots.IsLimited(definition) || !context.FollowersOf(job.Name).IsEmpty || !IsAllPlain(job)) return null;
+        return JobFields.OffFastPath.FirstSet(definition) is null ? new SteadyJob(job) : null;
+    }
 
     /// <summary>Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full rules.</summary>
     public JobEvent.ExecutionPlanned? Plan(PlanningContext context)

@@ -93,8 +93,11 @@ internal sealed class CronFields
         return char.ToLowerInvariant(reason[0]) + reason[1..];
     }
 
-    private static string WrongCount(string text, int count) =>
-        count is 5 or 6 ? $"'{text}' is not a valid cron expression{CronHints.Of(text)}"
-        : $"'{text}' has {count} {(count == 1 ? "field" : "fields")}; a cron expression has 5 (minute, hour, day of month, month, day of week) or 6 (seconds first)"
-        + (count == 7 ? "; a year field is not supported, so use startsAt and expiresAt" : CronHints.Of(text));
+    private static string WrongCount(string text, int count)
+    {
+        if (count is 5 or 6) return $"'{text}' is not a valid cron expression{CronHints.Of(text)}";
+        var noun = count == 1 ? "field" : "fields";
+        var hint = count == 7 ? "; a year field is not supported, so use startsAt and expiresAt" : CronHints.Of(text);
+        return $"'{text}' has {count} {noun}; a cron expression has 5 (minute, hour, day of month, month, day of week) or 6 (seconds first){hint}";
+    }
 }

@@ -37,8 +37,11 @@ public sealed class CronSchedule : Schedule
         return next is null ? null : new DateTimeOffset(next.Value, TimeSpan.Zero);
     }
 
-    internal override bool HasSameTimesAs(Schedule other) =>
-        other is CronSchedule cron && Equals(other) && cron.repeats == repeats && cron.SkipsGap == SkipsGap && cron.expression.Equals(expression);
+    internal override bool HasSameTimesAs(Schedule other)
+    {
+        if (other is not CronSchedule cron || !Equals(other)) return false;
+        return cron.repeats == repeats && cron.SkipsGap == SkipsGap && cron.expression.Equals(expression);
+    }
 
     internal override int HashOfTimes() => Spreads ? HashCode.Combine(Text, expression) : GetHashCode();
 

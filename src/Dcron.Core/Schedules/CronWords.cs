@@ -70,15 +70,22 @@ internal static class CronWords
     private static string Days(string day, string month, string weekday)
     {
         var months = Months(month);
-        var any = CronValues.TryRead(weekday, 0, CronValues.SundayAgain, out var w) && w.Length == 7;
+        var isAnyWeekday = CronValues.TryRead(weekday, 0, CronValues.SundayAgain, out var weekdays) && weekdays.Length == 7;
         var date = DayOfMonth(day);
-        if (date.Length == 0) return any ? months.Length == 0 ? "" : $"every day in {months}" : $"{Weekdays(weekday, w)}{(months.Length == 0 ? "" : $" in {months}")}";
-        // Some dates say by themselves of what they are.
+        if (date.Length == 0)
+        {
+            if (isAnyWeekday) return months.Length == 0 ? "" : $"every day in {months}";
+            return months.Length == 0 ? Weekdays(weekday, weekdays) : $"{Weekdays(weekday, weekdays)} in {months}";
+        }
+
+        // Some date phrases already end with "of the month".
         const string ofTheMonth = " of the month";
         var on = months.Length > 0 ? $"on {date.Replace(ofTheMonth, "", StringComparison.Ordinal)} of {months}"
             : date.Contains("month", StringComparison.Ordinal) ? $"on {date}"
             : $"on {date}{ofTheMonth}";
-        return any ? on : $"{on}, if it is {(w is null ? Weekdays(weekday, w)[3..] : "a " + ScheduleWords.List([.. w.Select(DayName)], "or"))},";
+        if (isAnyWeekday) return on;
+        var condition = weekdays is null ? Weekdays(weekday, weekdays)[3..] : "a " + ScheduleWords.List([.. weekdays.Select(DayName)], "or");
+        return $"{on}, if it is {condition},";
     }
 
     private static string Months(string field)
