@@ -10,14 +10,14 @@ internal static partial class ForeignSchedules
     private const string Systemd = "a systemd OnCalendar expression";
     private const string OnCalendar = "OnCalendar=";
 
-    /// <summary>A message that names the dialect and gives Dcron's form; null: the text is of no known dialect.</summary>
+    /// <summary>A message that names the dialect and gives the Dcron equivalent, or null if no dialect is recognized.</summary>
     public static string? Explain(string text, ScheduleParser.Context context)
     {
         if (Recognize(text, context.Zone) is not var (dialect, translation)) return null;
         if (translation.TryAdvise(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
             return $"'{text}' is {dialect}; in Dcron, {advice}";
 
-        // Six fields with a '?' for a day are Dcron's own syntax too, so its error for each field says more.
+        // Six fields with a '?' for a day are also Dcron syntax, so its per-field errors are more helpful.
         return dialect == Quartz && CronFields.Split(text).Length == 6 ? null : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
     }
 
@@ -33,7 +33,7 @@ internal static partial class ForeignSchedules
         if (QuartzCron.FromAws(fields) is { } aws) return (AwsCron, aws);
         if (QuartzCron.From(fields) is { } quartz) return (Quartz, quartz);
 
-        // A word such as 'daily' has probably lost its '@'. Only 'weekly' is another day in systemd.
+        // A word such as 'daily' is probably a macro without its '@'. Only 'weekly' means a different day in systemd.
         var word = text.ToLowerInvariant();
         if (word != "weekly" && CronMacros.Words.Contains("@" + word)) return null;
         return SystemdCalendar.From(text) is { } calendar ? (Systemd, calendar) : null;

@@ -8,11 +8,11 @@ internal static partial class HashRanges
 {
     public static bool AreIn(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The field with each range replaced by the job's values; null: a range is invalid.</summary>
-    /// <param name="position">0: second, up to 5: day of week.</param>
+    /// <summary>Replaces each hash range in the field with the job's values. Returns null if a range is invalid.</summary>
+    /// <param name="position">The field's index, from 0 (second) to 5 (day of week).</param>
     public static string? Resolve(string field, int position, JobId job)
     {
-        // Stored jobs depend on this text: another one would move their due times.
+        // Do not change this text: that would move the due times of stored jobs.
         var hash = StableHash.Of($"{job}/H{position}");
         var (_, first, last) = CronFields.Known[position];
         var items = field.Split(',').Select(item => AreIn(item) ? Resolve(item, first, last, hash) : item).ToList();

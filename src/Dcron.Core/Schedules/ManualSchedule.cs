@@ -1,6 +1,6 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary><c>@manually</c>: never due; the job runs when somebody asks for it.</summary>
+/// <summary><c>@manually</c>: never due. The job runs only on request.</summary>
 public sealed class ManualSchedule : Schedule
 {
     public const string Word = "@manually";

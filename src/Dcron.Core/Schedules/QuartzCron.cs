@@ -2,20 +2,17 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// The cron expressions of Quartz (seconds first, optional year last) and of AWS (the same without seconds, and always with the year). Both
-/// need a <c>?</c> in one day field, and its position tells them apart. Both number the weekdays from Sunday as 1.
-/// </summary>
+/// <summary>Translates the cron expressions of Quartz (seconds first, optional year last) and AWS (no seconds, mandatory year). Both require a <c>?</c> in one day field, whose position distinguishes them. Both number the weekdays from Sunday as 1.</summary>
 internal static partial class QuartzCron
 {
     private const int Saturday = 7;
 
     private static readonly string[] Days = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
-    /// <summary>Null: the fields do not have the shape of an AWS expression.</summary>
+    /// <summary>Returns null if the fields do not look like an AWS expression.</summary>
     public static Translation? FromAws(string[] fields) => fields.Length == 6 ? From(["0", .. fields]) : null;
 
-    /// <summary>Null: the fields do not have the shape of a Quartz expression.</summary>
+    /// <summary>Returns null if the fields do not look like a Quartz expression.</summary>
     public static Translation? From(string[] fields)
     {
         if (fields.Length is not (6 or 7) || (fields[3] == "?") == (fields[5] == "?")) return null;
@@ -28,7 +25,7 @@ internal static partial class QuartzCron
             : Translation.OfFields([.. fields[..5], string.Join(',', weekdays)]) with { Years = years };
     }
 
-    // Names mean the same in every dialect.
+    // Translates to day names, which mean the same in every dialect.
     private static string? Weekdays(string item)
     {
         if (item is "*" or "?") return item;
@@ -39,7 +36,7 @@ internal static partial class QuartzCron
         if ((start is "*" or "" ? 1 : Day(start)) is not { } from || (end.Length == 0 ? Saturday : Day(end)) is not { } to) return null;
         if (!shape.Groups["step"].Success) return Days[from - 1] + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
 
-        // Listed one by one, because Dcron's steps run on to a second Sunday.
+        // List the days explicitly, because Dcron's steps would continue to Sunday as 7.
         var step = shape.Groups["step"].Value[0] - '0';
         return string.Join(',', Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7]));
     }

@@ -11,10 +11,10 @@ public abstract class Schedule : IEquatable<Schedule>
 
     public string Text { get; }
 
-    /// <summary>IANA id of the zone in which the text is read; null: UTC.</summary>
+    /// <summary>The IANA ID of the zone in which the text is interpreted, or null for UTC.</summary>
     public string? TimeZone { get; }
 
-    /// <summary>The first due time strictly after <paramref name="after"/>: UTC, whole seconds. Null: there is none.</summary>
+    /// <summary>The first due time strictly after <paramref name="after"/>, in UTC and whole seconds. Null if there is none.</summary>
     public abstract DateTimeOffset? Next(DateTimeOffset after);
 
     /// <summary>

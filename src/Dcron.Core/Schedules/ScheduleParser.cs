@@ -4,24 +4,21 @@ using System.Globalization;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Reads the text of a schedule: cron expressions of 5 fields, or 6 with leading seconds, <c>@daily</c> and its like, <c>@every 90s</c>,
-/// <c>@every 2w from 2027-01-08</c>, <c>@at 2026-12-24T18:00:00Z</c>, <c>@manually</c>, <c>@reboot</c>, and several of the timed ones joined by <c>|</c>.
-/// </summary>
+/// <summary>Parses schedules: cron expressions of 5 fields or 6 with leading seconds, macros such as <c>@daily</c>, <c>@every 90s</c>, <c>@every 2w from 2027-01-08</c>, <c>@at 2026-12-24T18:00:00Z</c>, <c>@manually</c>, <c>@reboot</c>, and timed schedules joined by <c>|</c>.</summary>
 public static class ScheduleParser
 {
     internal const string Field = "schedule";
     internal const string ZoneField = "timezone";
 
-    /// <summary>More than any sensible schedule needs; a bound on the work one text can cause.</summary>
+    /// <summary>Bounds the work that one text can cause. No reasonable schedule is longer.</summary>
     internal const int MaxLength = 1000;
 
     private static readonly string[] Words =
         [.. CronMacros.Words, EverySchedule.Word, OnceSchedule.Word, ManualSchedule.Word, ClusterStartSchedule.Word];
 
-    /// <param name="timeZone">IANA id; null: UTC.</param>
-    /// <param name="job">The job's name decides which slot <c>H</c> stands for.</param>
-    /// <param name="problems">All that is wrong, under the fields <c>schedule</c> and <c>timezone</c>; empty on success.</param>
+    /// <param name="timeZone">An IANA ID, or null for UTC.</param>
+    /// <param name="job">The job, whose name determines the value of <c>H</c>.</param>
+    /// <param name="problems">All errors, under the fields <c>schedule</c> and <c>timezone</c>. Empty on success.</param>
     public static bool TryParse(string? text, string? timeZone, JobId job, [NotNullWhen(true)] out Schedule? schedule, out IReadOnlyList<Problem> problems)
     {
         (schedule, problems) = (SharedSchedules.Find(text ?? "", timeZone), []);
@@ -35,7 +32,7 @@ public static class ScheduleParser
         return schedule is not null;
     }
 
-    /// <exception cref="FormatException">The text or the zone is wrong; the message names every problem.</exception>
+    /// <exception cref="FormatException">The text or the zone is invalid. The message lists every problem.</exception>
     public static Schedule Parse(string text, string? timeZone, JobId job) =>
         TryParse(text, timeZone, job, out var schedule, out var problems) ? schedule : throw new FormatException(string.Join("; ", problems));
 
@@ -107,7 +104,7 @@ public static class ScheduleParser
         return null;
     }
 
-    // No-break spaces come with text that was copied from a page.
+    // Text copied from a web page often contains no-break spaces.
     private static int? UnseenIn(string text)
     {
         for (var at = 0; at < text.Length; at++)
@@ -122,6 +119,6 @@ public static class ScheduleParser
     private static string Meant(string word) =>
         NearestWord.Of(word, Words) is { } nearest ? $"did you mean {nearest}?" : $"valid macros: {string.Join(", ", Words)}";
 
-    /// <summary>What every part of a schedule is read with.</summary>
+    /// <summary>The inputs shared by all parts of a schedule.</summary>
     internal readonly record struct Context(string? TimeZone, ZoneClock Zone, JobId Job);
 }

@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Valid schedules that mean something else in the scheduler they were probably copied from. Stored jobs rely on Dcron's reading.</summary>
+/// <summary>Warns of valid schedules that mean something else in the scheduler they were probably copied from. Dcron's interpretation cannot change, because stored jobs rely on it.</summary>
 public static class ScheduleWarnings
 {
     private static readonly JobId AnyJob = JobId.Of("job");
 
-    /// <summary>At most one for each part of the schedule: what it means in Dcron, and what to write for the other meaning.</summary>
+    /// <summary>At most one warning per part of the schedule, giving its meaning in Dcron and the syntax for the other meaning.</summary>
     public static ImmutableArray<string> Of(Schedule schedule) => schedule switch
     {
         UnionSchedule union => [.. union.Parts.SelectMany(part => Of(part))],
@@ -22,7 +22,7 @@ public static class ScheduleWarnings
             + $"{Advise("AWS", aws)}. To keep it as it is, replace '?' with '*'"
         : null;
 
-    // A weekday 0 has no translation: it is from a dialect with Dcron's numbers, such as Spring's.
+    // Weekday 0 has no translation, because it indicates a dialect that numbers days as Dcron does, such as Spring's.
     private static string? AsQuartz(CronSchedule cron, string[] fields) =>
         QuartzCron.From(fields) is { Text: { } text } quartz && !AreSameWeekdays(CronFields.Split(cron.Expression)[^1], CronFields.Split(text)[^1])
             ? $"'{cron.Text}' looks like a Quartz cron expression, where weekday 1 is Sunday, but in Dcron 1 is Monday, so it runs {Words(cron)}. "

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Schedules as people say them: <c>on weekdays at 08:30</c>. What has no short sentence is told field by field, never wrongly.</summary>
+/// <summary>Describes schedules in English, such as <c>on weekdays at 08:30</c>. A schedule without an accurate short form is described field by field.</summary>
 public static class ScheduleWords
 {
-    /// <summary>Begins in lower case; without the time zone, in which its times of day are.</summary>
+    /// <summary>The description begins in lower case and omits the time zone.</summary>
     public static string Of(Schedule schedule) => schedule switch
     {
         UnionSchedule union => string.Join("; and ", union.Parts.Select(Of)),
@@ -19,7 +19,7 @@ public static class ScheduleWords
         _ => schedule.Text,
     };
 
-    /// <summary>The zone in which the words of a schedule give their times; null: they give none, or name the zone.</summary>
+    /// <summary>The time zone of the times in the description. Null if it has no times or names the zone itself.</summary>
     public static string? ZoneOf(Schedule schedule) => schedule is CronSchedule or UnionSchedule or AnchoredSchedule ? schedule.TimeZone ?? "UTC" : null;
 
     private static string Of(AfterSchedule after)

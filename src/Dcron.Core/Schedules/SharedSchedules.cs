@@ -1,9 +1,6 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Cron schedules that were read before. Many jobs have few schedules, and a copy for each is a sixth of a job's memory. Nobody can tell a
-/// shared one from another; one that takes the place of an earlier one costs only that the earlier is read again.
-/// </summary>
+/// <summary>A cache of parsed cron schedules. Many jobs share few schedules, and a private copy is a sixth of a job's memory. Schedules are immutable, so sharing is safe, and a hash collision only causes the evicted one to be parsed again.</summary>
 internal static class SharedSchedules
 {
     private static readonly CronSchedule?[] Places = new CronSchedule?[1 << 16];

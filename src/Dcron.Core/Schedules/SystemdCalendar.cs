@@ -19,7 +19,7 @@ internal static partial class SystemdCalendar
         ["annually"] = "01-01",
     };
 
-    /// <summary>Null: the text is not a calendar event.</summary>
+    /// <summary>Returns null if the text is not a calendar event.</summary>
     public static Translation? From(string text)
     {
         var words = new Queue<string>(CronFields.Split(text).Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word));

@@ -4,30 +4,27 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// The time zones of IANA. Their rules are those of the system, but for Windows, which has others under names of its own: there they come with Dcron,
-/// so that a due time is the same on every node.
-/// </summary>
+/// <summary>IANA time zones. The rules come from the operating system, except on Windows, whose names and rules differ. There Dcron uses a bundled database, so that due times are the same on every node.</summary>
 public static class TimeZones
 {
-    // Not read before somebody asks: a command line is to start fast.
+    // Loaded lazily, so that the CLI starts fast.
     private static readonly Lazy<IReadOnlyList<string>> AllIds = new(() =>
         [.. (OperatingSystem.IsWindows() ? Carried.Ids : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)).Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)]);
 
     private static readonly ConcurrentDictionary<string, TimeZoneInfo> Renamed = new();
 
-    /// <summary>All that can be asked for, in order.</summary>
+    /// <summary>All available zone IDs, sorted.</summary>
     public static IReadOnlyList<string> Ids => AllIds.Value;
 
     private static IDateTimeZoneProvider Carried => DateTimeZoneProviders.Tzdb;
 
-    /// <summary>The zone, to show times in; null: there is none of that name.</summary>
+    /// <summary>The zone for displaying times, or null if the name is unknown.</summary>
     public static TimeZoneInfo? Find(string id) => OperatingSystem.IsWindows() ? OnWindows(id) : OfSystem(id);
 
-    /// <summary>IANA's name of a zone of Windows; null: it has none.</summary>
+    /// <summary>The IANA name of a Windows time zone, or null if it has none.</summary>
     public static string? OfWindows(string id) => TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
 
-    /// <summary>How far the zone is from UTC at an instant, both in ticks; null: there is no zone of exactly that name.</summary>
+    /// <summary>A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that name.</summary>
     internal static Func<long, long>? OffsetsOf(string id) => OperatingSystem.IsWindows() ? CarriedOffsetsOf(id) : SystemOffsetsOf(id);
 
     internal static Func<long, long>? CarriedOffsetsOf(string id)
@@ -46,7 +43,7 @@ public static class TimeZones
 
     private static TimeZoneInfo? OfSystem(string id) => TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
 
-    // Under the name that was asked for, since that is shown.
+    // The zone keeps the requested IANA name, because that name is displayed.
     private static TimeZoneInfo? OnWindows(string id) =>
         TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name) && OfSystem(name) is { } zone
             ? Renamed.GetOrAdd(id, _ => TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules()))

@@ -3,10 +3,10 @@ using System.Globalization;
 namespace Dcron.Core.Schedules;
 
 /// <summary>Another scheduler's expression in Dcron's syntax.</summary>
-/// <param name="Text">Not validated yet; null: Dcron cannot express it, and <see cref="Remark"/> says why.</param>
+/// <param name="Text">Not validated yet. Null if Dcron cannot express the schedule, in which case <see cref="Remark"/> gives the reason.</param>
 internal sealed record Translation(string? Text)
 {
-    /// <summary>The zone that the expression names; null: the job's.</summary>
+    /// <summary>The zone that the expression names, or null for the job's zone.</summary>
     public string? TimeZone { get; init; }
 
     /// <summary>The year field, in cron syntax.</summary>
@@ -24,7 +24,7 @@ internal sealed record Translation(string? Text)
     }
 
     /// <summary>What to write instead, as in <c>write '0 12 * * *' (every day at 12:00)</c>.</summary>
-    /// <returns>False: there is no exact equivalent, and the advice is the reason.</returns>
+    /// <returns>False if there is no exact equivalent. The advice is then the reason.</returns>
     public bool TryAdvise(string? jobZone, JobId job, out string advice)
     {
         advice = Remark ?? "";
@@ -48,13 +48,13 @@ internal sealed record Translation(string? Text)
             fields.AddRange([$"startsAt: {NewYear(first, zone)}", $"expiresAt: {NewYear(last + 1, zone)}"]);
         }
 
-        // The words of a hashed range depend on the job's name, which a warning does not know.
+        // The description of a hash range depends on the job's name, which a warning does not know.
         var words = HashRanges.AreIn(Text) ? "" : $" ({ScheduleWords.Of(schedule).TrimEnd(',')})";
         advice = $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.List(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
         return true;
     }
 
-    // Cronos needs a start before a step, and rejects a step that leaves the field, as in 0/60. A crontab also needs an end.
+    // Cronos needs a start before a step, and rejects a step beyond the field's range, as in 0/60. A crontab also needs an end.
     private static string Spell(string item, int position)
     {
         if (item.Split('/') is not [var range, var by] || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return item;

@@ -3,13 +3,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// The offsets of one time zone as stretches of time between its changes. Only offsets at UTC instants are asked of a zone: those are right
-/// in every one, unlike <see cref="TimeZoneInfo"/>'s notions of base offset, invalid and ambiguous time.
-/// </summary>
+/// <summary>A time zone as a series of periods with a constant offset. It queries the zone only for offsets at UTC instants, which are correct in every zone, unlike the base offset and the invalid and ambiguous times of <see cref="TimeZoneInfo"/>.</summary>
 internal sealed class ZoneClock
 {
-    /// <summary>The end of time here; a day short of the end of ticks, so that adding an offset cannot overflow.</summary>
+    /// <summary>The latest supported instant: two days before the maximum, so that adding an offset cannot overflow.</summary>
     public static readonly long LastTick = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
 
     public static readonly ZoneClock Utc = new(_ => 0);
@@ -28,8 +25,8 @@ internal sealed class ZoneClock
 
     public bool IsUtc => ReferenceEquals(this, Utc);
 
-    /// <summary>Null for a zone that cannot be had, with the reason among the problems.</summary>
-    /// <param name="id">IANA id; null: UTC.</param>
+    /// <summary>Returns null and adds a problem if the zone is unavailable.</summary>
+    /// <param name="id">An IANA ID, or null for UTC.</param>
     public static ZoneClock? Read(string? id, List<Problem> problems)
     {
         if (id is null) return Utc;
@@ -39,14 +36,14 @@ internal sealed class ZoneClock
         return null;
     }
 
-    /// <summary>The stretch that holds this instant.</summary>
+    /// <summary>The period that contains this instant.</summary>
     public Stretch StretchAt(long utcTicks)
     {
         var asked = Volatile.Read(ref latest);
         return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindStretch(utcTicks);
     }
 
-    // Apart from its caller, which would otherwise allocate the closure on every call.
+    // A separate method, so that the caller does not allocate the closure on every call.
     private Stretch FindStretch(long utcTicks)
     {
         var year = new DateTime(Math.Clamp(utcTicks, 0, LastTick)).Year;
@@ -56,7 +53,7 @@ internal sealed class ZoneClock
         return found;
     }
 
-    /// <summary>The first instant at which the clock of the zone shows this time or, where it never does, a later one.</summary>
+    /// <summary>The first UTC instant with this local time. If a clock change skips that time, the instant after the gap.</summary>
     public long FirstTickOf(long localTicks)
     {
         // No zone is further from UTC than this.
@@ -81,7 +78,7 @@ internal sealed class ZoneClock
         var start = new DateTime(year, 1, 1).Ticks;
         var end = year >= new DateTime(LastTick).Year ? LastTick : new DateTime(year + 1, 1, 1).Ticks;
 
-        // The offset of the day before tells whether the year begins inside a repeated hour.
+        // Start a day early to detect whether the year begins inside a repeated hour.
         var changes = new List<(long At, long Before, long After)>();
         var from = Math.Max(start - TimeSpan.TicksPerDay, 0);
         for (var day = from; day < end; day += TimeSpan.TicksPerDay)
@@ -117,7 +114,7 @@ internal sealed class ZoneClock
 
     private long OffsetAt(long utcTicks) => this.offsetAt(utcTicks);
 
-    /// <summary>A time during which the offset does not change; also cut at each turn of the year. All in ticks.</summary>
-    /// <param name="RepeatsUntil">The local time until which the clock repeats what it showed before this stretch; 0: it repeats nothing.</param>
+    /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
+    /// <param name="RepeatsUntil">The local time until which the clock repeats times from before this period, or 0 if it repeats none.</param>
     public sealed record Stretch(long Start, long End, long Offset, long RepeatsUntil);
 }

@@ -2,15 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>Which names are time zones, and what somebody meant whose name is none.</summary>
+/// <summary>Validates time zone names, and suggests corrections for unknown ones.</summary>
 internal static partial class ZoneNames
 {
     private const string Example = "Europe/Berlin";
 
-    /// <summary>
-    /// Whether the id has the shape of an IANA one and means the same on every node. Not "localtime", which differs from node to node;
-    /// not "right/...", which counts leap seconds.
-    /// </summary>
+    /// <summary>Whether the ID has IANA syntax and means the same on every node. This excludes "localtime", which differs between nodes, and "right/...", which counts leap seconds.</summary>
     public static bool IsIana(string id) =>
         Shape().IsMatch(id)
         && !id.StartsWith("posix/", StringComparison.OrdinalIgnoreCase)

@@ -8,36 +8,36 @@ namespace Dcron.Core.Trust;
 /// <summary>A certificate authority with its key.</summary>
 public sealed class CertificateAuthority
 {
-    /// <summary>How long a node's certificate lasts unless something else is set.</summary>
+    /// <summary>The default lifetime of a node certificate.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
 
     private const int Years = 30;
 
-    // Each adds a kilobyte to every certificate.
+    // Each predecessor adds a kilobyte to every certificate.
     private const int MostPredecessors = 8;
 
-    // For the clocks of others.
+    // Certificates are backdated by this much to tolerate clock skew.
     private static readonly TimeSpan Backdated = TimeSpan.FromDays(1);
 
     private readonly string key;
 
-    // Its own certificate; then, for each predecessor from the latest on, the one by which that vouched for its successor, and its own.
+    // This CA's certificate, then for each predecessor, newest first, its cross-signature of its successor and its own certificate.
     private readonly ImmutableArray<X509Certificate2> lineage;
 
     private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key) => (this.lineage, this.key) = (lineage, key.ExportPkcs8PrivateKeyPem());
 
-    /// <summary>Without the key.</summary>
+    /// <summary>The CA certificate, without the private key.</summary>
     public X509Certificate2 Certificate => lineage[0];
 
     public string Fingerprint => Fingerprints.Of(Certificate);
 
     public static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>Whether a certificate that an authority issued has less than a third of its time left, or was issued by a clock that was ahead.</summary>
+    /// <summary>Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that was ahead.</summary>
     public static bool IsDue(X509Certificate2 issued, DateTimeOffset now) =>
         now < Chains.StartOf(issued) || Chains.EndOf(issued) - now < (Chains.EndOf(issued) - Chains.StartOf(issued) - Backdated) / 3;
 
-    /// <param name="name">For people who look at a certificate.</param>
+    /// <param name="name">A display name for the certificate's subject.</param>
     public static CertificateAuthority Create(string name, DateTimeOffset now)
     {
         using var key = NewKey();
@@ -46,7 +46,7 @@ public sealed class CertificateAuthority
         return new CertificateAuthority([signed], key);
     }
 
-    /// <exception cref="CryptographicException">It is not what <see cref="ToPem"/> wrote.</exception>
+    /// <exception cref="CryptographicException">The text is not in the format of <see cref="ToPem"/>.</exception>
     public static CertificateAuthority FromPem(string text)
     {
         using var key = Pem.Key(text);
@@ -55,10 +55,10 @@ public sealed class CertificateAuthority
             : throw new CryptographicException("The private key does not match the certificate.");
     }
 
-    /// <summary>With the key.</summary>
+    /// <summary>Exports the certificates and the private key.</summary>
     public string ToPem() => $"{Pem.Of(lineage)}{key}\n";
 
-    /// <summary>A new one that this one vouches for, so that tokens with this one's fingerprint go on working.</summary>
+    /// <summary>Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep working.</summary>
     public CertificateAuthority Successor(string name, DateTimeOffset now)
     {
         var next = Create(name, now);
@@ -67,12 +67,12 @@ public sealed class CertificateAuthority
         return new CertificateAuthority([next.Certificate, vouched, .. lineage.Take(2 * MostPredecessors - 1)], nextKey);
     }
 
-    /// <summary>A certificate for server and client use, which also names this machine's loopback.</summary>
+    /// <summary>Issues a certificate for server and client authentication, which also covers the loopback addresses.</summary>
     /// <param name="hosts">Host names and IP addresses.</param>
     public X509Certificate2 Issue(PublicKey of, NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         var names = new SubjectAlternativeNameBuilder();
-        // Those who share a certificate only dial, and must not pass for any server.
+        // Nodes with a shared certificate are only clients, so it must not be valid for any host.
         foreach (var host in identity.SharedPrefix() is not null ? [] : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase))
         {
             if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
@@ -89,7 +89,7 @@ public sealed class CertificateAuthority
         return Sign(request, now, now + lifetime);
     }
 
-    /// <summary>The same for a new key: certificate and key, as <see cref="Pem.WithKey"/> reads them.</summary>
+    /// <summary>Issues a certificate for a new key, and returns both in the format of <see cref="Pem.WithKey"/>.</summary>
     public string IssuePem(NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         using var own = NewKey();

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Whether a certificate comes from an authority. Nothing is fetched, and the authorities of the machine count for nothing.</summary>
+/// <summary>Validates certificate chains. It downloads nothing and ignores the machine's trust store.</summary>
 public static class Chains
 {
     public static readonly Oid ServerUse = new("1.3.6.1.5.5.7.3.1");
@@ -11,9 +11,9 @@ public static class Chains
 
     private const string Inline = "data:application/pkix-cert;base64,";
 
-    /// <summary>Why it is not to be believed, as a clause; null: it is.</summary>
-    /// <param name="between">May lead from it to a root, and are not believed by themselves.</param>
-    /// <param name="now">Null: whatever the dates.</param>
+    /// <summary>Returns why the certificate is not trusted, as a clause, or null if it is trusted.</summary>
+    /// <param name="between">Intermediate certificates, which are not trusted by themselves.</param>
+    /// <param name="now">Null skips the validity period check.</param>
     public static string? Problem(X509Certificate2 certificate, IEnumerable<X509Certificate2> roots, IEnumerable<X509Certificate2> between, DateTimeOffset? now)
     {
         using var chain = new X509Chain();
@@ -33,7 +33,7 @@ public static class Chains
         }
     }
 
-    /// <summary>The same for who knows nothing but the fingerprint in a token, and wants a node of these roles.</summary>
+    /// <summary>Validates a node's certificate and roles for a client that knows only the CA fingerprint from a token.</summary>
     public static string? Problem(X509Certificate2 certificate, string fingerprint, IEnumerable<string> roles, DateTimeOffset? now)
     {
         var carried = CarriedBy(certificate);
@@ -46,17 +46,17 @@ public static class Chains
 
     public static bool IsRoot(X509Certificate2 certificate) => certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
 
-    /// <summary>Fit for a log, although a stranger may have written it.</summary>
+    /// <summary>The issuer's name, sanitized for logging because it is untrusted input.</summary>
     public static string IssuerOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true));
 
-    /// <summary>Its common name, likewise.</summary>
+    /// <summary>The subject's common name, sanitized for logging.</summary>
     public static string NameOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
 
     public static DateTimeOffset StartOf(X509Certificate2 certificate) => new(certificate.NotBefore.ToUniversalTime());
 
     public static DateTimeOffset EndOf(X509Certificate2 certificate) => new(certificate.NotAfter.ToUniversalTime());
 
-    /// <summary>What is wrong with its own dates, as a clause; null: nothing.</summary>
+    /// <summary>Returns why the certificate is expired or not yet valid, as a clause, or null if it is current.</summary>
     public static string? OutOfDate(X509Certificate2 certificate, DateTimeOffset now)
     {
         var start = StartOf(certificate);
@@ -64,7 +64,7 @@ public static class Chains
         return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}; this machine's time is {now:u}";
     }
 
-    // TLS leaves the root out of what a server shows, and a fingerprint is no key: so a certificate has its issuers where others have a link to them.
+    // A TLS server does not send its root, and a fingerprint is not a key. So a certificate embeds its issuers in the extension that normally links to them.
     internal static X509Extension Carrying(IEnumerable<X509Certificate2> issuers) =>
         new X509AuthorityInformationAccessExtension(ocspUris: null, issuers.Select(c => Inline + Convert.ToBase64String(c.RawData)));
 

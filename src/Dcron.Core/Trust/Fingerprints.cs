@@ -4,13 +4,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Short names of public keys: 130 bits of their SHA-256, in letters and digits.</summary>
+/// <summary>Short identifiers of public keys: 130 bits of their SHA-256, in letters and digits.</summary>
 public static class Fingerprints
 {
     internal const int Length = 22;
     internal const string Alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-    /// <summary>Of its key, and so the same for all certificates of that key.</summary>
+    /// <summary>The fingerprint of the certificate's public key, which is the same for all certificates of that key.</summary>
     public static string Of(X509Certificate2 certificate) => Of(certificate.PublicKey.ExportSubjectPublicKeyInfo());
 
     public static string Of(ReadOnlySpan<byte> bytes)

@@ -4,24 +4,24 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>What a node shows to others and what it holds theirs against, at one moment.</summary>
-/// <param name="Certificate">With its key.</param>
-/// <param name="Roots">The authorities that it believes.</param>
+/// <summary>A snapshot of a node's certificate and of the trust data that it validates peers against.</summary>
+/// <param name="Certificate">Includes the private key.</param>
+/// <param name="Roots">The trusted CAs.</param>
 public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArray<X509Certificate2> Roots, ClusterTrust Cluster)
 {
     private const string CommonNameOid = "2.5.4.3";
 
-    /// <summary>Authorities between nodes' certificates and the roots.</summary>
+    /// <summary>Intermediate CAs between node certificates and the roots.</summary>
     public ImmutableArray<X509Certificate2> Intermediates { get; init; } = [];
 
-    /// <summary>For certificates that are not of the cluster's own authority: roles by patterns of common names. Null: certificates say their roles.</summary>
+    /// <summary>For external certificates, the roles by common name pattern. Null if certificates carry their own roles.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<string>>? RolesByName { get; init; }
 
-    /// <summary>Of a node of a cluster that has an authority of its own.</summary>
+    /// <summary>The credentials of a node in a cluster with a built-in CA.</summary>
     public static NodeCredentials Of(X509Certificate2 certificate, ClusterTrust cluster) =>
         new(certificate, Pem.Certificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
 
-    /// <summary>Whom it is for, if it is to be believed; null: for no node.</summary>
+    /// <summary>The identity that a certificate claims, without validating it. Null if it is not a node certificate.</summary>
     public NodeIdentity? IdentityOf(X509Certificate2 certificate)
     {
         if (RolesByName is null) return NodeIdentity.Of(certificate);
@@ -29,9 +29,9 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
         return RolesOf(name) is { IsEmpty: false } roles ? new NodeIdentity(Cluster.Id, name, roles) { RolesOfName = RolesOf } : null;
     }
 
-    /// <param name="sent">What the peer showed besides.</param>
-    /// <param name="host">By which it was dialled; null: it was not.</param>
-    /// <param name="now">Null: whatever the dates.</param>
+    /// <param name="sent">The other certificates that the peer sent.</param>
+    /// <param name="host">The host name that this node connected to, or null for an inbound connection.</param>
+    /// <param name="now">Null skips the validity period check.</param>
     public PeerCheck Check(X509Certificate2? peer, IEnumerable<X509Certificate2> sent, string? host, DateTimeOffset? now)
     {
         if (peer is null) return Refused("it presented no certificate");
@@ -39,17 +39,17 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
         if (IdentityOf(peer) is not { } identity) return Refused(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
         if (identity.Cluster != Cluster.Id) return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
         if (RevokedAt(peer) is { } at) return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
-        // An authority is replaced because its key may be in other hands.
+        // A CA is rotated because its key may be compromised, so accept only known nodes meanwhile.
         if (Cluster.IsRolling() && !IsListed(peer)) return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
         return host is null || Names(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} is not valid for {host}");
     }
 
-    /// <summary>Whether a connection that was made with it may stay. It keeps its certificate when that is renewed, or its authority goes.</summary>
+    /// <summary>Whether an established connection may stay open. It keeps its original certificate after a renewal or a CA rotation.</summary>
     public bool Keeps(X509Certificate2 peer) =>
         RolesByName is not null ? RevokedAt(peer) is null : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
 
-    /// <summary>Null: it is not revoked.</summary>
-    // Somebody else's authority may have given that name certificates with other keys before.
+    /// <summary>Null if the certificate is not revoked.</summary>
+    // An external CA may have issued earlier certificates for that name with other keys.
     public DateTimeOffset? RevokedAt(X509Certificate2 certificate) =>
         Cluster.WithKey(NodeKeys.Of(certificate))?.RevokedAt
         ?? Cluster.Nodes.FirstOrDefault(n => RolesByName is not null && n.RevokedAt >= Chains.StartOf(certificate) && n.Name == Chains.NameOf(certificate))
@@ -77,6 +77,6 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
     private static PeerCheck Refused(string why) => new(null, why);
 }
 
-/// <summary>One of the two.</summary>
+/// <summary>The result of validating a peer: either its identity or a refusal.</summary>
 /// <param name="Refusal">A clause, such as "it presented no certificate".</param>
 public sealed record PeerCheck(NodeIdentity? Identity, string? Refusal);

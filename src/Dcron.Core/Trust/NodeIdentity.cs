@@ -5,9 +5,9 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Whom a certificate is for. It stands among its names as <c>dcron://CLUSTER/NAME?roles=scheduler,api</c>.</summary>
-/// <param name="Cluster">The cluster's id, of small letters and digits; it outlives its authorities.</param>
-/// <param name="Roles">The most that the node may play.</param>
+/// <summary>The identity in a node certificate, stored as the subject alternative name <c>dcron://CLUSTER/NAME?roles=scheduler,api</c>.</summary>
+/// <param name="Cluster">The cluster's ID, in lower-case letters and digits. It survives CA rotations.</param>
+/// <param name="Roles">The roles that the node is allowed to have.</param>
 public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<string> Roles)
 {
     private const string Scheme = "dcron://";
@@ -16,20 +16,20 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     private static readonly Asn1Tag UriName = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>Null: the certificate is of the cluster's own authority, and those are never shared.</summary>
+    /// <summary>Maps a node name to its roles. Null for certificates of the built-in CA, which are never shared.</summary>
     internal Func<string, ImmutableArray<string>>? RolesOfName { get; init; }
 
     public bool Has(string role) => Roles.Contains(role);
 
-    /// <summary>How the names of all nodes begin that share a certificate named such as <c>worker-*</c>; null: it is one node's.</summary>
+    /// <summary>The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to a single node.</summary>
     public string? SharedPrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
-    /// <summary>Whether a linked executor may have that name. A shared certificate allows nothing but executing, and no name that allows more.</summary>
+    /// <summary>Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name that has further roles.</summary>
     public bool Covers(string node) => node == Name
         || (Roles is [NodeRoles.Executor] && SharedPrefix() is { } prefix && node.StartsWith(prefix, StringComparison.Ordinal)
             && RolesOfName?.Invoke(node) is [NodeRoles.Executor]);
 
-    /// <summary>What the certificate says, whoever signed it; null: it is none of a node.</summary>
+    /// <summary>Reads the identity without validating the signature. Returns null if it is not a node certificate.</summary>
     public static NodeIdentity? Of(X509Certificate2 certificate)
     {
         if (certificate.Extensions[AlternativeNames] is not { } extension) return null;

@@ -4,12 +4,12 @@ using System.Text;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>What is done with a node's key besides TLS. Public keys, signatures and what is sealed are in base64.</summary>
+/// <summary>Signing and encryption with a node's key, outside TLS. Public keys, signatures and ciphertexts are in base64.</summary>
 public static class NodeKeys
 {
     private const int TagSize = 16;
 
-    // Each key of AES is used once.
+    // A fixed nonce is safe because each AES key is used only once.
     private static readonly byte[] Nonce = new byte[12];
 
     public static string Of(X509Certificate2 certificate) => Convert.ToBase64String(certificate.PublicKey.ExportSubjectPublicKeyInfo());
@@ -18,7 +18,7 @@ public static class NodeKeys
 
     public static PublicKey Read(string key) => PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(key), out _);
 
-    /// <summary>Whether it is of P-256, and written in the one way by which it would be known when it is revoked.</summary>
+    /// <summary>Whether the key is a P-256 key in canonical encoding. Another encoding of the same key would evade its revocation.</summary>
     public static bool IsFit(string key) => UnlessMalformed(() =>
     {
         using var read = Read(key).GetECDsaPublicKey();
@@ -33,7 +33,7 @@ public static class NodeKeys
         return read?.VerifyData(Encoding.UTF8.GetBytes(text), Convert.FromBase64String(signature), HashAlgorithmName.SHA256) == true;
     });
 
-    /// <summary>For the holder of that key alone: ECDH with a key made for this, then AES-GCM.</summary>
+    /// <summary>Encrypts for the holder of the key: ECDH with an ephemeral key, then AES-GCM.</summary>
     public static string Seal(string text, string key)
     {
         using var once = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
@@ -43,7 +43,7 @@ public static class NodeKeys
         return $"{Of(once)}.{Convert.ToBase64String(bytes)}.{Convert.ToBase64String(tag)}";
     }
 
-    /// <exception cref="CryptographicException">It was sealed for another key, or changed since.</exception>
+    /// <exception cref="CryptographicException">The text was sealed for another key, or was modified.</exception>
     public static string Open(string sealedText, ECDsa key)
     {
         if (sealedText.Split('.') is not [var once, var text, var tag]) throw new CryptographicException("The encrypted data is corrupt.");

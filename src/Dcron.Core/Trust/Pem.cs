@@ -4,10 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Certificates and keys as text. What cannot be read is a <see cref="CryptographicException"/>.</summary>
+/// <summary>Reads and writes certificates and keys as PEM. Invalid input causes a <see cref="CryptographicException"/>.</summary>
 public static class Pem
 {
-    /// <summary>All certificates in the text, in its order.</summary>
+    /// <summary>All certificates in the text, in order.</summary>
     public static ImmutableArray<X509Certificate2> Certificates(string text)
     {
         var all = new X509Certificate2Collection();
@@ -15,15 +15,15 @@ public static class Pem
         return [.. all];
     }
 
-    /// <summary>The first certificate of a text with its key, fit for TLS.</summary>
-    /// <param name="key">Null: it is in the same text.</param>
+    /// <summary>The first certificate with its private key, usable for TLS.</summary>
+    /// <param name="key">Null if the key is in the certificate's text.</param>
     public static X509Certificate2 WithKey(string certificate, string? key = null)
     {
         try
         {
             var read = X509Certificate2.CreateFromPem(certificate, key ?? certificate);
             if (!OperatingSystem.IsWindows()) return read;
-            // The TLS of Windows takes no key that is in memory only.
+            // TLS on Windows does not accept a key that exists only in memory.
             using (read) return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), password: null);
         }
         catch (ArgumentException e)
@@ -32,7 +32,6 @@ public static class Pem
         }
     }
 
-    /// <summary>The private key in the text.</summary>
     public static ECDsa Key(string text)
     {
         var key = ECDsa.Create();
@@ -50,6 +49,6 @@ public static class Pem
 
     public static string Of(IEnumerable<X509Certificate2> certificates) => string.Concat(certificates.Select(c => c.ExportCertificatePem() + "\n"));
 
-    /// <summary>Both in one text, so that one rename replaces them.</summary>
+    /// <summary>Exports both as one text, so that a single file rename replaces them atomically.</summary>
     public static string Of(X509Certificate2 certificate, ECDsa key) => $"{Of([certificate])}{key.ExportPkcs8PrivateKeyPem()}\n";
 }

@@ -4,13 +4,10 @@ using System.Text;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>
-/// A token of any kind as people copy it: <c>dcron_KIND_</c>, id, secret, the authority's fingerprint and a checksum. Scanners find it by its
-/// prefix, one double click takes it all, and one that was cut is known without asking anybody. What it allows is not in it.
-/// </summary>
-/// <param name="Kind">Small letters, such as <c>join</c>.</param>
-/// <param name="Id">Names it in lists and logs; no secret.</param>
-/// <param name="Fingerprint">Of the authority by which its holder knows the cluster; null: the cluster has none.</param>
+/// <summary>The text form of any token: <c>dcron_KIND_</c>, ID, secret, CA fingerprint and checksum. Secret scanners can find it by its prefix, a double click selects all of it, and truncation is detected offline. It does not contain its permissions.</summary>
+/// <param name="Kind">Lower-case letters, such as <c>join</c>.</param>
+/// <param name="Id">Identifies the token in lists and logs. It is not secret.</param>
+/// <param name="Fingerprint">The fingerprint of the CA by which the holder verifies the cluster. Null if the cluster has no CA.</param>
 public sealed record Token(string Kind, string Id, string Secret, string? Fingerprint)
 {
     public const string Prefix = "dcron_";
@@ -25,15 +22,15 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
 
     private static readonly string NoFingerprint = new('0', Fingerprints.Length);
 
-    /// <summary>The whole of it, the secret included.</summary>
+    /// <summary>The complete token, including the secret.</summary>
     public string Text => WithChecksum($"{Prefix}{Kind}_{Id}{Secret}{Fingerprint ?? NoFingerprint}");
 
-    /// <summary>What is kept in place of the secret. 190 random bits need no slow hash.</summary>
+    /// <summary>Stored instead of the secret. With 190 random bits, a slow hash is unnecessary.</summary>
     public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(Secret)));
 
     public static Token New(string kind, string? fingerprint) => new(kind, Random(IdLength), Random(SecretLength), fingerprint);
 
-    /// <param name="problem">A sentence that says what to do, and shows nothing of the text.</param>
+    /// <param name="problem">An error message with a remedy. It never quotes the text.</param>
     public static bool TryParse(string? text, [NotNullWhen(true)] out Token? token, [NotNullWhen(false)] out string? problem)
     {
         (token, problem, text) = (null, null, text?.Trim() ?? "");
@@ -52,10 +49,10 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
         return token is not null;
     }
 
-    /// <summary>Whether that is its <see cref="Hash"/>, in a time that tells nothing.</summary>
+    /// <summary>Compares a hash with <see cref="Hash"/> in constant time.</summary>
     public bool Matches(string hash) => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Hash), Encoding.ASCII.GetBytes(hash));
 
-    /// <summary>Without the secret, so that no log has it by accident.</summary>
+    /// <summary>Omits the secret, so that it is not logged by accident.</summary>
     public override string ToString() => $"{Prefix}{Kind}_{Id}...";
 
     private static string Random(int length) => RandomNumberGenerator.GetString(Fingerprints.Alphabet, length);

@@ -3,7 +3,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>Who is let into a cluster, who is put out, and when a new authority takes its next step. Pure.</summary>
+/// <summary>Decides node admission, revocation and the steps of a CA rotation, without side effects.</summary>
 public static class TrustRules
 {
     public static readonly TimeSpan LongestInvitation = TimeSpan.FromDays(30);
@@ -13,10 +13,10 @@ public static class TrustRules
     private const string NoAuthority =
         "This cluster has no built-in CA: its nodes use external certificates (dcron.trust.certificate). Request certificates from their issuer.";
 
-    // So long an invitation is refused as expired, and not as unknown.
+    // For this long, an invitation is refused as expired rather than as unknown.
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
 
-    /// <returns>The same book where nothing changes.</returns>
+    /// <returns>The same state instance if nothing changes.</returns>
     public static (TrustState Book, string? Refusal) Decide(TrustState book, TrustCommand command, TrustContext context) => command switch
     {
         TrustCommand.Show => (book, null),
@@ -30,14 +30,14 @@ public static class TrustRules
         _ => (book, null),
     };
 
-    /// <summary>A node whose certificate has been checked tells of itself.</summary>
-    /// <returns>The same book where that is nothing new.</returns>
+    /// <summary>Applies a report from an authenticated node about itself.</summary>
+    /// <returns>The same state instance if the report contains nothing new.</returns>
     public static TrustState Note(TrustState book, TrustedNode node, SeenCertificate seen, DateTimeOffset now)
     {
         var (cluster, named) = (book.Cluster, book.Cluster.Named(node.Name));
-        // Only another's authority gives a name a new key. A node that is not known has its certificate from there, or from before a restore.
+        // Only an external CA can give a name a new key. An unknown node got its certificate from such a CA, or before a restore.
         if (cluster.WithKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority()) return book;
-        // Those that share a certificate would undo each other's word for ever: the newest counts.
+        // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.
         if (named?.ToIdentity(cluster).SharedPrefix() is not null && book.CertificateOf(named)?.ExpiresAt >= seen.ExpiresAt) return book;
         if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
             book = With(book, cluster with { Nodes = [.. cluster.Nodes.Where(other => other != named), node] }, now);
@@ -109,26 +109,26 @@ public static class TrustRules
         var next = cluster with
         {
             Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
-            // It knows the authority's key, and that of one which is being rolled in.
+            // A scheduler node knows the CA's key, and that of any CA being introduced, so rotate.
             WantsAuthority = cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
         };
-        // Any other node could have made an invitation to come back by.
+        // Any node other than a plain executor could have created an invitation to rejoin with.
         return With(node.Roles is [NodeRoles.Executor] ? book : Uninvited(book), next, now);
     }
 
     private static TrustState Uninvited(TrustState book) => book with { Invitations = book.Invitations.RemoveAll(open => open.SpentBy is null) };
 
-    // Each step waits for all nodes, also those that are off: so none is ever locked out.
+    // Each rotation step waits for all nodes, including offline ones, so that none is locked out.
     private static TrustState Advance(TrustState book, DateTimeOffset now) =>
         book.Cluster.Next is not { } next || !book.Awaited().IsEmpty ? book
         : next.Signs ? With(book, book.Cluster with { Authority = next.Certificate, Next = null }, now)
         : With(book, book.Cluster with { Next = next with { Signs = true } }, now);
 
-    // By the clock, so that a change after a restore from a backup is newer than what the nodes have.
+    // The version follows the clock, so that a change after a restore from backup is newer than the nodes' copies.
     private static TrustState With(TrustState book, ClusterTrust cluster, DateTimeOffset now) =>
         book with { Cluster = cluster with { Version = Math.Max(cluster.Version + 1, now.ToUnixTimeMilliseconds()) } };
 }
 
 /// <param name="Members">Names of the nodes that are in the cluster now.</param>
-/// <param name="SharesStore">More than one scheduler node can read the store.</param>
+/// <param name="SharesStore">Whether more than one scheduler node can use the store.</param>
 public sealed record TrustContext(DateTimeOffset Now, ImmutableArray<string> Members, bool SharesStore);

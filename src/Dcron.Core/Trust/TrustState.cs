@@ -3,13 +3,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Core.Trust;
 
-/// <summary>All that the keeper of trust keeps: what every node is told, and what only it needs.</summary>
+/// <summary>The trust keeper's complete state: the data that every node receives, and the data that only the keeper needs.</summary>
 public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation> Invitations, ImmutableArray<SeenCertificate> Certificates)
 {
-    /// <summary>Null: the node has never started.</summary>
+    /// <summary>Null if the node has never started.</summary>
     public SeenCertificate? CertificateOf(TrustedNode node) => Certificates.FirstOrDefault(seen => seen.Key == node.Key);
 
-    /// <summary>The nodes for which the next step of a new authority waits.</summary>
+    /// <summary>The nodes that the next step of the CA rotation is waiting for.</summary>
     public ImmutableArray<string> Awaited()
     {
         if (Cluster.Next is not { } next) return [];
@@ -17,7 +17,7 @@ public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation>
         return [.. Cluster.Admitted().Where(node => (next.Signs ? CertificateOf(node)?.Issuer : CertificateOf(node)?.Trusts) != name).Select(n => n.Name)];
     }
 
-    /// <summary>Why that token does not let that key in, as sentences; null: it does.</summary>
+    /// <summary>Why the invitation does not admit this key, as sentences, or null if it does.</summary>
     public string? WhyNotInvited(string id, string hash, string key, DateTimeOffset now)
     {
         const string remedy = "Create a new one with 'dcron node invite'.";
@@ -29,36 +29,36 @@ public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation>
     }
 }
 
-/// <param name="Hash">Of its token's secret.</param>
-/// <param name="SpentBy">The key of the node that came by it, which may ask again when the answer was lost.</param>
+/// <param name="Hash">The hash of the token's secret.</param>
+/// <param name="SpentBy">The key of the node that used it. That node may repeat its request if the response was lost.</param>
 public sealed record Invitation(string Id, string Hash, ImmutableArray<string> Roles, DateTimeOffset ExpiresAt, string? SpentBy = null);
 
-/// <summary>The certificate that a node has last told of.</summary>
-/// <param name="Trusts">The name of the newest authority that the node believes.</param>
+/// <summary>The certificate that a node last reported.</summary>
+/// <param name="Trusts">The name of the newest CA that the node trusts.</param>
 public sealed record SeenCertificate(string Key, string Serial, string Issuer, DateTimeOffset ExpiresAt, string Trusts)
 {
     public static SeenCertificate Of(X509Certificate2 certificate, string trusts) =>
         new(NodeKeys.Of(certificate), certificate.SerialNumber, Chains.IssuerOf(certificate), Chains.EndOf(certificate), trusts);
 }
 
-/// <summary>What the keeper of trust is asked.</summary>
+/// <summary>A command for the trust keeper.</summary>
 public abstract record TrustCommand
 {
-    /// <summary>Changes nothing.</summary>
+    /// <summary>Reads the state without changing it.</summary>
     public sealed record Show : TrustCommand;
 
-    /// <param name="Roles">Empty: all that the store allows.</param>
+    /// <param name="Roles">Empty for all roles that the store allows.</param>
     public sealed record Invite(string Id, string Hash, ImmutableArray<string> Roles, TimeSpan Lasts) : TrustCommand;
 
-    /// <param name="Replace">A node of that name which is no member is revoked for it.</param>
+    /// <param name="Replace">Whether to revoke an existing node of that name, provided that it is not a current member.</param>
     public sealed record Admit(string Id, string Hash, TrustedNode Node, bool Replace) : TrustCommand;
 
     public sealed record Revoke(string Name) : TrustCommand;
 
-    /// <summary>Asks for a new authority.</summary>
+    /// <summary>Requests a CA rotation.</summary>
     public sealed record Rotate : TrustCommand;
 
-    /// <summary>A scheduler node offers the authority that is asked for.</summary>
-    /// <param name="Version">Of the trust whose scheduler nodes it is sealed for.</param>
+    /// <summary>A scheduler node proposes the requested new CA.</summary>
+    /// <param name="Version">The trust version for whose scheduler nodes the CA's key was encrypted.</param>
     public sealed record Propose(NextAuthority Next, long Version) : TrustCommand;
 }
