@@ -41,8 +41,12 @@ internal static partial class QuartzCron
         return string.Join(',', Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7]));
     }
 
-    private static int? Day(string text) =>
-        text is [>= '1' and <= '7' and var digit] ? digit - '0' : Array.IndexOf(Days, text.ToUpperInvariant()) is >= 0 and var index ? index + 1 : null;
+    private static int? Day(string text)
+    {
+        if (text is [>= '1' and <= '7' and var digit]) return digit - '0';
+        var index = Array.IndexOf(Days, text.ToUpperInvariant());
+        return index >= 0 ? index + 1 : null;
+    }
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 

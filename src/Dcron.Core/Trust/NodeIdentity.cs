@@ -25,9 +25,12 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     public string? SharedPrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
     /// <summary>Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name that has further roles.</summary>
-    public bool Covers(string node) => node == Name
-        || (Roles is [NodeRoles.Executor] && SharedPrefix() is { } prefix && node.StartsWith(prefix, StringComparison.Ordinal)
-            && RolesOfName?.Invoke(node) is [NodeRoles.Executor]);
+    public bool Covers(string node)
+    {
+        if (node == Name) return true;
+        if (Roles is not [NodeRoles.Executor] || SharedPrefix() is not { } prefix) return false;
+        return node.StartsWith(prefix, StringComparison.Ordinal) && RolesOfName?.Invoke(node) is [NodeRoles.Executor];
+    }
 
     /// <summary>Reads the identity without validating the signature. Returns null if it is not a node certificate.</summary>
     public static NodeIdentity? Of(X509Certificate2 certificate)

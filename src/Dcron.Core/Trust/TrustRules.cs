@@ -119,10 +119,12 @@ public static class TrustRules
     private static TrustState Uninvited(TrustState book) => book with { Invitations = book.Invitations.RemoveAll(open => open.SpentBy is null) };
 
     // Each rotation step waits for all nodes, including offline ones, so that none is locked out.
-    private static TrustState Advance(TrustState book, DateTimeOffset now) =>
-        book.Cluster.Next is not { } next || !book.Awaited().IsEmpty ? book
-        : next.Signs ? With(book, book.Cluster with { Authority = next.Certificate, Next = null }, now)
-        : With(book, book.Cluster with { Next = next with { Signs = true } }, now);
+    private static TrustState Advance(TrustState state, DateTimeOffset now)
+    {
+        if (state.Cluster.Next is not { } next || !state.Awaited().IsEmpty) return state;
+        if (next.Signs) return With(state, state.Cluster with { Authority = next.Certificate, Next = null }, now);
+        return With(state, state.Cluster with { Next = next with { Signs = true } }, now);
+    }
 
     // The version follows the clock, so that a change after a restore from backup is newer than the nodes' copies.
     private static TrustState With(TrustState book, ClusterTrust cluster, DateTimeOffset now) =>
