@@ -8,23 +8,17 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// A node that stops gives back what it holds before it leaves the cluster: armed work moves to other nodes, running work may end within
-/// <c>dcron.node.drain-timeout</c>, is told to end after it, and is killed <see cref="KillAfter"/> later whatever time its job grants it. Only
-/// then is the leave announced, so that every result still finds its scheduler.
-/// What runs on a node that the cluster has downed is given up there, and may run again elsewhere by now: it is ended at once.
-/// Adoptable commands are exempt, unless the node stops for good.
-/// </summary>
+/// <summary>Drains the executor before the node leaves the cluster, so that every result still reaches the scheduler. Armed attempts move to other nodes. Running ones get <c>dcron.node.drain-timeout</c> to finish, are then asked to stop, and are killed <see cref="KillAfter"/> later, regardless of the job's grace period. A downed node stops its attempts immediately, because they may already be running elsewhere. Adoptable commands are exempt, unless the node stops permanently.</summary>
 internal static class Draining
 {
     private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan LastReports = TimeSpan.FromSeconds(5);
 
-    /// <summary>It takes no longer than this.</summary>
+    /// <summary>The maximum duration of a drain.</summary>
     public static TimeSpan Longest(DcronSettings settings) => settings.DrainTimeout + KillAfter + LastReports + TimeSpan.FromSeconds(5);
 
-    /// <summary>Gives the phase of the shutdown the time it needs.</summary>
+    /// <summary>Raises the timeout of the shutdown phase to cover the drain.</summary>
     public static Config Config(DcronSettings settings) => ConfigurationFactory.ParseString(
         $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)Longest(settings).TotalMilliseconds} ms");
 
@@ -44,7 +38,7 @@ internal static class Draining
             return Done.Instance;
         });
 
-    /// <summary>The farewell of a cluster member. It goes to every scheduler node, because the active scheduler may be the one that stops.</summary>
+    /// <summary>Sends a member's stop time to every scheduler node, because the active scheduler may be the one that is stopping.</summary>
     public static Task ReportStopAsync(ActorSystem system, Incarnation self, DateTimeOffset stoppedBy)
     {
         if (NodeRemoval.IsRemoved(system)) return Task.CompletedTask;

@@ -4,13 +4,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Leave to start armed work, for a while after scheduler nodes have confirmed that this node belongs. Where they keep a list in the store it
-/// takes one that has just read there that both belong, or the word of every one of them that it has not taken this node out: so nobody can
-/// have given its work away. Where there is no list it takes as many as would live on after a split: most of them, or half of them with the
-/// one of the lowest address. Counted from the moment the confirmation was asked for, on a clock that also counts suspend: an answer that lay
-/// in a buffer while this process was stopped grants nothing.
-/// </summary>
+/// <summary>Permission to start armed attempts, valid for a short time after scheduler nodes confirm that this node is a member. With a membership table, it needs either one scheduler node that has just read both nodes in the table, or all of them confirming that they have not downed this node. Either way, its work cannot have been reassigned. Without a table, it needs the side that would survive a split: a majority, or half including the lowest address. The lease counts from the request, on a clock that includes suspend, so a response that was buffered while this process was frozen grants nothing.</summary>
 internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
 {
     private readonly long length = (long)length.TotalMilliseconds;
@@ -20,9 +14,9 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     private long? since;
     private long? asked;
 
-    /// <summary>The stamp for the next request.</summary>
+    /// <summary>Updates the set of scheduler nodes and returns the timestamp for the next request.</summary>
     /// <param name="schedulers">All scheduler-role members as this node sees them, reachable or not, the lowest address first.</param>
-    /// <param name="coming">Those that are joining.</param>
+    /// <param name="coming">Scheduler nodes that are joining.</param>
     public long Ask(IReadOnlyList<Address> schedulers, IReadOnlyList<Address>? coming = null)
     {
         (this.schedulers, all) = (schedulers, coming is { Count: > 0 } ? [.. schedulers, .. coming] : schedulers);
@@ -33,17 +27,17 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         return now;
     }
 
-    /// <summary>There is none, although it has been asked for since as long as one lasts: too few answer.</summary>
+    /// <summary>Whether there is no valid lease although the first request is at least one lease period old.</summary>
     public bool IsMissing => !IsValid && asked is { } at && clock.Milliseconds - at >= length;
 
     public bool IsValid => since is { } at && clock.Milliseconds - at < length;
 
-    /// <param name="stamp">Of the request that was answered.</param>
+    /// <param name="stamp">The timestamp of the answered request.</param>
     public void Confirm(Address by, long stamp, MembershipVerdict word = default)
     {
         var known = confirmed.GetValueOrDefault(by);
         if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp)) return;
-        // It had read that when it answered, or before: no later than it was asked.
+        // Subtract the read's age from the request time, which gives a safe lower bound for when the table was read.
         var readAt = word.LookAge is { } age ? stamp - (long)Math.Ceiling(age.TotalMilliseconds) : known?.ReadAt;
         confirmed[by] = new Confirmation(stamp, word.HasList, word.Spares, word.HasList && !word.Spares ? null : readAt);
         since = Since();
@@ -59,7 +53,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         return read > spared || spared is null ? read : spared;
     }
 
-    // The latest moment from which on enough of them have confirmed.
+    // The latest timestamp since which a quorum has confirmed.
     private long? SinceByMost()
     {
         var (count, lowest) = (0, false);
@@ -73,6 +67,6 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         return null;
     }
 
-    /// <param name="ReadAt">When it asked for what it has read in the store, at the latest.</param>
+    /// <param name="ReadAt">A lower bound for when the confirming node last read the membership table.</param>
     private sealed record Confirmation(long Stamp, bool HasList, bool Spares, long? ReadAt);
 }

@@ -12,13 +12,13 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 
-// What passes from one process of a node to the next: commands in shims, and orphans that no shim holds.
+// Adoption of work from the node's previous process: commands in shims, and orphans without a shim.
 internal sealed partial class ExecutorActor
 {
     private readonly List<AttemptId> unconfirmedExclusive = [];
     private ImmutableArray<Incarnation> predecessors = [];
 
-    /// <summary>False: the scheduler is of a release that records a gone node's attempts as Lost at once.</summary>
+    /// <summary>False if the scheduler's release records a departed node's attempts as lost immediately.</summary>
     private bool schedulerAwaits = true;
 
     private bool MayLeaveCommands => settings.Adopts && schedulerAwaits;
@@ -29,11 +29,11 @@ internal sealed partial class ExecutorActor
             log.Warning("The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes.");
         schedulerAwaits = hello.AwaitsReturn;
         if (schedulerAwaits) return;
-        // Such a scheduler may have started them elsewhere already, and would not cut them off.
+        // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
         foreach (var id in unconfirmedExclusive) CutOffLate(id);
     }
 
-    // Its first orders show that the scheduler has the ledger.
+    // The first order batch proves that the scheduler has the ledger.
     private void ConfirmAdoption()
     {
         unconfirmedExclusive.Clear();
@@ -49,7 +49,7 @@ internal sealed partial class ExecutorActor
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }
 
-    // What an earlier process started is this one's to report.
+    // This process reports the attempts that earlier processes started.
     private void Adopt()
     {
         var held = (runners.Shims?.TakeAdopted() ?? []).ToDictionary(command => command.Id);
@@ -61,7 +61,7 @@ internal sealed partial class ExecutorActor
         foreach (var command in held.Values)
         {
             if (recorded.Remove(command.Id, out var before)) AdoptCommand(command, before.Result);
-            else if (command.HasEnded && starts.Predecessors.Contains(command.Owner)) runners.Shims!.Settle(command.Id); // settled before the crash
+            else if (command.HasEnded && starts.Predecessors.Contains(command.Owner)) runners.Shims!.Settle(command.Id); // Settled before the crash.
             else AdoptCommand(command, recorded: null);
         }
 

@@ -22,7 +22,7 @@ internal sealed partial class ExecutorActor
     private void ConnectPlanner(Hello hello)
     {
         if (Relayed is not { } relayed) return;
-        // The releases that do not await a node do not know crontabs either.
+        // Releases that do not await a node's restart do not support crontabs either.
         relayed.Session = hello.AwaitsReturn ? new SchedulerSession(hello.Term, self, hello.Session, Self) : null;
         TellPlanner(new Order.SyncCrontabs());
     }
@@ -48,7 +48,7 @@ internal sealed partial class ExecutorActor
             return;
         }
 
-        // A declined attempt is tried again, which is pointless for a plain line that cannot be read.
+        // A declined attempt is retried, which is pointless for a per-node line that cannot be read.
         if (crontabs?.Scan?.Inactive.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is { Cause: var cause })
             why = peers.AreLocal ? StoredReason.Inactive(settings.NodeName, cause) : StoredReason.DeclinedAsInactive(settings.NodeName, cause);
         Conclude(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at), "", 0);

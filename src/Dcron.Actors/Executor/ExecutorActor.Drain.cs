@@ -5,12 +5,12 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 
-// The executor's part in a shutdown. Draining keeps the time.
+// The executor's part of a graceful shutdown. The Draining class enforces the timeouts.
 internal sealed partial class ExecutorActor
 {
     private static readonly TimeSpan GiveBackWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>The end of a drain in which no plain line starts. A restart still catches up on that long a gap.</summary>
+    /// <summary>The final part of a drain, in which no per-node line starts. A restart still catches up on a gap of this length.</summary>
     private static readonly TimeSpan LinesStopFor = TimeSpan.FromSeconds(30);
 
     private PendingDrain? pendingDrain;
@@ -24,7 +24,7 @@ internal sealed partial class ExecutorActor
 
     private bool IsLeftToSuccessor(AttemptId id) => leavesCommands && runners.Shims!.IsAdoptable(id);
 
-    // No other node runs plain lines, so one long run must not stop them all for a long drain timeout.
+    // No other node runs per-node lines, so one long run must not block them all for the whole drain timeout.
     private void OnStop(StopWork stop)
     {
         leavesCommands = stop != StopWork.Instance && MayLeaveCommands;
@@ -55,7 +55,7 @@ internal sealed partial class ExecutorActor
         ReportDrained();
     }
 
-    // Also where this node cannot write down what it starts, and so starts nothing more: else work would come here and wait for ever.
+    // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait forever.
     private void SayIfNothingStarts(IActorRef to)
     {
         if (drainedTo is not null || !starts.MayStart) to.Tell(new DrainNotice(ledger.Term, self));
@@ -70,7 +70,7 @@ internal sealed partial class ExecutorActor
         }
 
         if (drainedTo is null || ledger.Running > LeftToSuccessor) return;
-        // The scheduler takes back what is armed; where there is none, nobody will.
+        // Wait for the scheduler to revoke the armed attempts, but not indefinitely, because there may be no scheduler.
         if (!isUnheard && !((ledger.Armed == 0 || clock.Now() >= giveUpArmedAt) && AreResultsSettled())) return;
         LeaveCommands();
         drainedTo.Tell(WorkStopped.Instance);
@@ -81,7 +81,7 @@ internal sealed partial class ExecutorActor
 
     private bool AreResultsSettled() => ledger.Running == 0 ? ledger.IsQuiet : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
 
-    // The last start rather than the current time: what became due during the drain has not started either.
+    // Reports the last start, not the current time, because attempts that became due during the drain have not started either.
     private void TellStopTime()
     {
         drainedTo ??= ActorRefs.Nobody;
@@ -101,7 +101,7 @@ internal sealed partial class ExecutorActor
         LeaveCommands();
     }
 
-    // Before the node leaves the cluster, so that the shims count their fences from before the scheduler counts the return grace.
+    // Runs before the node leaves the cluster, so that the shims' fence timers start before the scheduler's return grace.
     private void LeaveCommands()
     {
         if (!leavesCommands) return;

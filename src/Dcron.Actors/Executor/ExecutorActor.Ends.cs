@@ -2,10 +2,10 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Executor;
 
-// What is ended here before it ends by itself: by an order, or by the overlap policy of its job.
+// Stopping attempts early, on an order or by their job's overlap policy.
 internal sealed partial class ExecutorActor
 {
-    // Who may not start must not make others end; and what overlaps is decided upon whether or not there is room.
+    // A node that may not start attempts must not stop others either. Overlap decisions do not depend on free slots.
     private bool MayDecide => drainedTo is null && lease.IsValid && starts.MayStart;
 
     private DateTimeOffset? NextDecision => MayDecide ? ledger.NextDecision : null;

@@ -44,7 +44,7 @@ internal sealed partial class ExecutorActor
     private static Address AddressOf(ICanTell directory) =>
         directory is ActorSelection selection ? selection.Anchor.Path.Address : ((IActorRef)directory).Path.Address;
 
-    // At once, and then twice a minute.
+    // Warns immediately, then twice a minute.
     private void WarnOfNoWarrant(DateTimeOffset now)
     {
         if (!lease.IsMissing || ledger.Armed == 0) warnAgainAt = DateTimeOffset.MinValue;

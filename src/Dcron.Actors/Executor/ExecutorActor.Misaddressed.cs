@@ -3,10 +3,10 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 
-// What is meant for another process of this node changes nothing here; the log names it.
+// Orders for another process of this node are logged and ignored.
 internal sealed partial class ExecutorActor
 {
-    /// <summary>More orders than this are not named in a line of the log.</summary>
+    /// <summary>The maximum number of orders listed in a log line.</summary>
     private const int MaxNamed = 3;
 
     private void NoteMisaddressed(OrderBatch batch)
@@ -16,7 +16,7 @@ internal sealed partial class ExecutorActor
         log.Info("Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.", batch.To, self, named, more);
     }
 
-    // Never the order itself: the work in it may hold secrets.
+    // Never log the order itself, because its work may contain secrets.
     private static string Name(Order order) => order switch
     {
         Order.Arm x => $"arm {x.Attempt.Id}",

@@ -5,15 +5,15 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 
-// When reports leave. Each message costs a durable write, which takes the processor from attempts that are still waiting to start.
+// Report batching. Each message causes a durable write, which competes for CPU with attempts that are waiting to start.
 internal sealed partial class ExecutorActor
 {
-    /// <summary>Results are gathered while so many due attempts wait for a slot.</summary>
+    /// <summary>Results are batched while at least this many due attempts wait for a slot.</summary>
     internal const int GatherFrom = 100;
 
     internal static readonly TimeSpan LongestGathering = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Null: no report is held back.</summary>
+    /// <summary>Null if no report is being delayed.</summary>
     private DateTimeOffset? gathersUntil;
 
     private void Conclude(ArmedAttempt attempt, AttemptResult result, string output, long cut)
@@ -23,7 +23,7 @@ internal sealed partial class ExecutorActor
 
     private void Add(Report report)
     {
-        // Whatever the mailbox holds by now goes with the same message.
+        // Flush through the mailbox, so that reports from already queued messages join the same batch.
         if (reports.Add(report)) Self.Tell(Flush.Instance);
     }
 

@@ -6,7 +6,7 @@ using Dcron.Core.Health;
 
 namespace Dcron.Actors.Executor;
 
-// How many slots there are, and what becomes of attempts that wait for one.
+// Slot capacity, and the handling of attempts that wait for a slot.
 internal sealed partial class ExecutorActor
 {
     private long idleFiles;
@@ -55,7 +55,7 @@ internal sealed partial class ExecutorActor
     private IEnumerable<AttemptView> Unfinished(JobId? job) =>
         LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(WithLocalQueue).Concat(ledger.Unfinished(clock.Now(), job));
 
-    // The planner arms nothing ahead, so what is armed waits in the local executor.
+    // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
     private AttemptView WithLocalQueue(AttemptView local) =>
         local.State == AttemptState.Armed && Relayed?.LocalPulse?.Queued > 0 ? local with { State = AttemptState.Queued } : local;
 

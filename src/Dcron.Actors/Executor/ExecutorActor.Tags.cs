@@ -8,7 +8,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Executor;
 
-// Reloaded tags travel with the ledger. No scheduler plans on a node before it has the ledger, so none plans with the tags from the node's start.
+// Reloaded tags are sent with the ledger. A scheduler plans on a node only after it has the ledger, so it never uses stale startup tags.
 internal sealed partial class ExecutorActor
 {
     private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.Of(Context.System).Profile;
@@ -24,7 +24,7 @@ internal sealed partial class ExecutorActor
     private void AskForHelloIfRetagged()
     {
         var tags = profile.Value?.Tags;
-        // The releases that do not await a node do not know reloads either.
+        // Releases that do not await a node's restart do not support reloads either.
         if (!schedulerAwaits) WarnOfIgnoredTags(tags);
         else if (!ReferenceEquals(tags, session.Profile?.Tags)) scheduler.Tell(new OrdersTaken(ledger.Term, self, lastOrders) { WantsHello = true });
     }

@@ -4,16 +4,16 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 
-// What runs here: its start and its end.
+// Starting attempts and recording their results.
 internal sealed partial class ExecutorActor
 {
-    /// <summary>Starts in one go: what else the mailbox holds, a pulse or an order to disarm, must not wait for more.</summary>
+    /// <summary>The maximum starts per round, so that heartbeats and revocations in the mailbox are not starved.</summary>
     private const int MaxStarts = 10_000;
 
-    /// <summary>So many that were over at once may wait to be booked, while more is due.</summary>
+    /// <summary>The maximum number of immediate results that may wait to be recorded while more attempts are due.</summary>
     private const int MaxUnbooked = 100_000;
 
-    // Kept from one second to the next, and empty in between.
+    // Reused across rounds to avoid allocations.
     private readonly List<DueStart> due = [];
     private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> over = [];
 
@@ -24,10 +24,10 @@ internal sealed partial class ExecutorActor
     {
         running.StopOverdue();
         SkipMissed();
-        // What is over must not count as running when the next of its job is judged.
+        // A finished attempt must not count as running in its job's next overlap decision.
         if (NextDecision <= clock.Now()) BookOver();
         EndOverlapped();
-        // First everything is started, then what was over at once is booked: thousands may be due in the same second.
+        // Start everything before recording immediate results, because thousands of attempts may be due in the same second.
         for (var left = MaxStarts; left > 0 && MayDecide && TakeDue(Math.Min(left, ledger.Capacity.Limit)); left -= due.Count)
         {
             if (!starts.Starting(due))
@@ -45,7 +45,7 @@ internal sealed partial class ExecutorActor
         }
 
         ConcludeSkipped();
-        // Without a warrant, what is due waits for a pulse, not for the clock.
+        // Without a lease, due attempts wait for a renewal instead of the timer.
         var next = MayDecide ? ledger.NextStart : null;
         if (over.Count >= MaxUnbooked || !(next <= clock.Now())) BookOver();
         if (gathersUntil is not null) SendOrGather();
@@ -77,7 +77,7 @@ internal sealed partial class ExecutorActor
         over.Clear();
     }
 
-    // Whoever may not start must not end anything either: a node that slept for too long has been replaced.
+    // A node that may not start attempts must not skip them either: after a long suspend, its work has been reassigned.
     private void SkipMissed()
     {
         LookAtClock();
@@ -88,7 +88,7 @@ internal sealed partial class ExecutorActor
             Conclude(missed, new AttemptResult(Outcome.Skipped, null, $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Text(since)} to {Instants.Text(now)} or had its clock put forward", null, now), "", 0);
     }
 
-    // It is looked at each second, so what is longer is time in which nobody could act.
+    // This runs every second, so a longer gap means that the process was suspended or the clock jumped.
     private void LookAtClock()
     {
         var now = clock.Now();
@@ -96,7 +96,7 @@ internal sealed partial class ExecutorActor
         lookedAt = now;
     }
 
-    // Written down together before any of them starts.
+    // Collects a batch, which is written to the start ledger before any of it starts.
     private bool TakeDue(int most)
     {
         due.Clear();
@@ -110,7 +110,7 @@ internal sealed partial class ExecutorActor
         return due.Count > 0;
     }
 
-    // The file that the next process will believe says that they never started, so they must not.
+    // The start ledger would show the next process that these attempts never started, so they must not start.
     private void RefuseDue()
     {
         foreach (var (attempt, at) in due)
@@ -122,7 +122,7 @@ internal sealed partial class ExecutorActor
         running.Forget(ended.Attempt.Id);
         ForgetRunningLine(ended.Attempt.Id);
         Book(ended, ledger.StartedAt(ended.Attempt.Id));
-        // There is room again.
+        // A slot has become free.
         StartDue();
         ReportDrained();
     }

@@ -17,11 +17,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Runs attempts on this node; one on every node with role executor, at /user/executor. Holds what schedulers arm until its time, starts it
-/// by its own clock while it has a warrant, and reports until the scheduler and the history have acknowledged. Obeys the highest term it
-/// has heard of. It has no journal, but a file of what it started: a process that follows a crashed one tells the scheduler what had started.
-/// </summary>
+/// <summary>Runs attempts, at /user/executor on every executor node. It holds armed attempts until they are due, starts them by its own clock while it has an execution lease, and reports results until the scheduler and the history acknowledge them. It accepts orders only from the highest term seen. Instead of a journal it has a start ledger, from which the next process reports what had started before a crash.</summary>
 internal sealed partial class ExecutorActor : UntypedActor
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -118,7 +114,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case EndAll: EndAllWork(); break;
             case KillAll: KillAllWork(); break;
             case AskAttempts m: Sender.Tell(ShowAttempts(m)); break;
-            case ExecutorMessage: break; // meant for another incarnation
+            case ExecutorMessage: break; // Addressed to another incarnation.
             default: Unhandled(message); break;
         }
     }
@@ -173,7 +169,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             return;
         }
 
-        // One number after the other: a repeated batch is only confirmed, and one that came too early is sent again.
+        // Batches apply in sequence. A duplicate is only acknowledged, and the scheduler resends one that arrived early.
         if (batch.Number == lastOrders + 1)
         {
             lastOrders = batch.Number;
@@ -200,7 +196,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         }
     }
 
-    // A busy executor is asked once, not once for each second that it was late.
+    // Coalesces ticks, so that a busy executor gets one instead of one per missed second.
     private void TellBeat(IActorRef actor)
     {
         if (Interlocked.Exchange(ref beatWaits, 1) == 0) actor.Tell(Beat.Instance, ActorRefs.NoSender);
@@ -224,7 +220,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         ReportDrained();
     }
 
-    /// <summary>Entries of the ledger in one message, which must stay well below the frame size of remoting.</summary>
+    /// <summary>Ledger entries per message, which must stay well below the remoting frame size.</summary>
     private const int MaxEntries = 5000;
 
     private sealed class Beat : INotInfluenceReceiveTimeout

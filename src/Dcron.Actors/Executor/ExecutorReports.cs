@@ -12,20 +12,19 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>What an executor has to tell: to its scheduler and to the history, each until it is acknowledged. An end is written down before it is told.</summary>
+/// <summary>Sends an executor's reports to the scheduler and the history until each acknowledges them. A result is written to the start ledger before it is sent.</summary>
 internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts, Shims? shims, Incarnation self, ILoggingAdapter log)
 {
-    /// <summary>Reports in one message.</summary>
     private const int Max = 500;
 
     private readonly HistoryOutbox history = new();
     private readonly List<Report> waiting = [];
     private readonly ReportRetry repetition = new();
 
-    /// <summary>One of those that wait answers an order, so a user's command may be waiting for it.</summary>
+    /// <summary>Whether a pending report answers an order, so that a user's command may be waiting for it.</summary>
     public bool HasAnswer { get; private set; }
 
-    /// <summary>True: it is the first that waits, and somebody should see to it that <see cref="Send"/> is called.</summary>
+    /// <summary>Queues a report. Returns true for the first pending one, in which case the caller must schedule <see cref="Send"/>.</summary>
     public bool Add(Report report)
     {
         waiting.Add(report);
@@ -33,7 +32,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         return waiting.Count == 1;
     }
 
-    /// <summary>An attempt has ended, having run or not. True: as <see cref="Add"/>.</summary>
+    /// <summary>Records an attempt's result, whether or not it ran. The return value is as for <see cref="Add"/>.</summary>
     public bool Conclude(ArmedAttempt attempt, AttemptResult result, string output, long cut)
     {
         ledger.Finish(attempt.Id, result);
@@ -56,7 +55,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         HasAnswer = false;
     }
 
-    /// <summary>Another scheduler, or one that starts over: it hears of every end that is not acknowledged. True: as <see cref="Add"/>.</summary>
+    /// <summary>Queues all unacknowledged results for a new scheduler session. The return value is as for <see cref="Add"/>.</summary>
     public bool StartOver(DateTimeOffset now)
     {
         waiting.Clear();
@@ -64,7 +63,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         return AddUnacknowledged(DateTimeOffset.MaxValue);
     }
 
-    /// <summary>Tells again what has not been acknowledged for a while. True: as <see cref="Add"/>.</summary>
+    /// <summary>Requeues results whose acknowledgement is overdue. The return value is as for <see cref="Add"/>.</summary>
     public bool Repeat(DateTimeOffset now)
     {
         if (repetition.EndedBefore(now) is not { } endedBefore) return false;
@@ -73,13 +72,12 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         return any;
     }
 
-    /// <summary>The scheduler has it.</summary>
     public void Acknowledged(AttemptId id)
     {
         if (ledger.AcknowledgedByScheduler(id)) Settle(id);
     }
 
-    /// <summary>The history has this batch. False: that was known.</summary>
+    /// <summary>Returns false if the batch was already acknowledged.</summary>
     public bool Recorded(long number)
     {
         if (history.Acknowledge(number) is not { } batch) return false;

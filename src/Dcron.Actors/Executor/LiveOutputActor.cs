@@ -7,22 +7,18 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Tells clients what the attempts on this node write while they run; a child of the executor, with a mailbox of its own. A reader asks for
-/// one part after the other, so a slow one holds up nobody and finds the middle left out. Holds only the buffers that somebody reads, and
-/// those for a moment longer than their attempts last; when it dies, its readers ask again.
-/// </summary>
+/// <summary>Serves the output of this node's running attempts. It is a child of the executor, with its own mailbox. Readers pull one part at a time, so a slow one blocks nothing and sees a gap instead. It retains only buffers that are being read, briefly beyond their attempt's end. After a crash, readers retry.</summary>
 internal sealed class LiveOutputActor : UntypedActor
 {
     public const string Name = ClusterPeers.OutputName;
 
-    /// <summary>A reader who waits has an answer by then, be it empty.</summary>
+    /// <summary>The long-poll timeout, after which a reader gets a possibly empty response.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
 
     /// <summary>Bytes in one part, which must stay well below the frame size of remoting.</summary>
     private const int MaxBytes = 64 * 1024;
 
-    // What is written in small pieces is gathered: each answer is a message.
+    // Polling coalesces small writes, because each response is a message.
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ReaderIsGoneAfter = TimeSpan.FromSeconds(30);
 
@@ -32,7 +28,7 @@ internal sealed class LiveOutputActor : UntypedActor
     private readonly Dictionary<AttemptId, (OutputBuffer Output, DateTimeOffset AskedAt)> read = [];
     private readonly List<Reader> waiting = [];
 
-    /// <param name="running">The output of what runs now.</param>
+    /// <param name="running">The output buffers of the running attempts.</param>
     public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
     {
         (this.running, this.clock) = (running, clock);
@@ -81,7 +77,7 @@ internal sealed class LiveOutputActor : UntypedActor
     private OutputRead Read(AskOutput asked)
     {
         if (!read.TryGetValue(asked.Attempt, out var known)) return OutputRead.Nothing;
-        // Asked first: after its end nothing is written any more.
+        // Check before reading, because nothing is written after the attempt ends.
         var ended = !running.ContainsKey(asked.Attempt);
         var part = known.Output.Read(asked.Offset, MaxBytes, ended);
         var written = known.Output.Written;

@@ -14,17 +14,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// What the two halves of a node with watched crontabs share. The local half plans and runs plain lines for as long as the process lives. The
-/// cluster's executor comes and goes with the node's membership, runs once lines, and relays the local half's reports. Thread-safe.
-/// </summary>
+/// <summary>State shared by a node's two actor systems for watched crontabs. The local system plans and runs per-node lines for the life of the process. The cluster's executor exists only while the node is a member, runs <c>once</c> lines, and relays the local system's reports. Thread-safe.</summary>
 public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 {
     private volatile Dictionary<JobId, WatchedLine> lines = [];
 
     public CrontabSettings Settings { get; init; } = new();
 
-    /// <summary>The first problem of a <c>dcrond --crontab</c> file that has no valid line. Null: it has one, or is empty.</summary>
+    /// <summary>The first problem of a <c>dcrond --crontab</c> file without any valid line. Null if it has a valid line or is empty.</summary>
     public string? WhyNoLineRuns => Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
 
     /// <inheritdoc cref="WatchedCrontabs.Misnamed"/>
@@ -37,7 +34,7 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     internal ImmutableArray<DuplicateLine> Duplicates { get; set; } = [];
 
-    /// <summary>The unfinished attempts of plain lines.</summary>
+    /// <summary>The unfinished attempts of per-node lines.</summary>
     internal ImmutableArray<AttemptView> Attempts { get; set; } = [];
 
     /// <summary>The local executor's latest report of its load and its shim.</summary>
@@ -49,12 +46,12 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     internal IActorRef Planner { get; set; } = ActorRefs.Nobody;
 
-    /// <summary>Null: no scheduler that knows crontabs has greeted the cluster's executor.</summary>
+    /// <summary>Null until a scheduler that supports crontabs has connected to the cluster's executor.</summary>
     internal SchedulerSession? Session { get; set; }
 
     internal ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; } = [];
 
-    /// <summary>The digests of the lines that run in either half.</summary>
+    /// <summary>The digests of the lines that are running in either actor system.</summary>
     internal ConcurrentDictionary<AttemptId, string> Running { get; } = [];
 
     internal ExecutorMeters Meters { get; } = new();
@@ -70,7 +67,7 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
-    /// <summary>The line that an order refers to, from this node's own files. Null: the attempt is to be skipped.</summary>
+    /// <summary>Finds the line that an order refers to in this node's own files. Returns null if the attempt must be skipped.</summary>
     internal WatchedLine? Resolve(ArmedAttempt attempt, out string whySkipped)
     {
         var (job, node) = (attempt.Id.Execution.Job, attempt.Id.Node);

@@ -1,9 +1,6 @@
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// When to report again what the scheduler has not acknowledged. A scheduler that is only behind would be buried by hearing all of it
-/// every time, so the wait doubles from one repetition to the next, until one finds nothing to repeat.
-/// </summary>
+/// <summary>Exponential backoff for resending unacknowledged results, so that a lagging scheduler is not flooded. It resets when there is nothing to resend.</summary>
 internal sealed class ReportRetry
 {
     public static readonly TimeSpan First = TimeSpan.FromSeconds(2);
@@ -12,13 +9,13 @@ internal sealed class ReportRetry
     private TimeSpan wait = First;
     private DateTimeOffset at;
 
-    /// <summary>Everything has just been said.</summary>
+    /// <summary>Resets the backoff after everything has been sent.</summary>
     public void Restart(DateTimeOffset now) => (wait, at) = (First, now + First);
 
-    /// <summary>What ended before this is to be reported again; null: it is too early for any.</summary>
+    /// <summary>Results that ended before the returned time must be resent. Null if no retry is due yet.</summary>
     public DateTimeOffset? EndedBefore(DateTimeOffset now) => now.Reaches(at, wait) ? now - wait : null;
 
-    /// <param name="any">Whether there was something to repeat.</param>
+    /// <param name="any">Whether anything was resent.</param>
     public void Done(bool any, DateTimeOffset now)
     {
         wait = !any ? First : wait * 2 < Longest ? wait * 2 : Longest;

@@ -3,13 +3,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// How long pulses took there and back, for each scheduler-role node that answered them. Whoever measures this node's clock by a pulse is
-/// wrong by no more than the pulse was on its way, and so by no more than this.
-/// </summary>
+/// <summary>Recent heartbeat round-trip times per scheduler node. They bound the error when a scheduler node measures this node's clock skew from a heartbeat.</summary>
 internal sealed class RoundTrips(IBootClock clock)
 {
-    // The other side judges by the last five pulses, one each second; what is older says nothing about those.
+    // The receiver uses the last five heartbeats, one per second, so older samples are irrelevant.
     private const long CountsFor = 4_500;
 
     private readonly Dictionary<Address, Queue<(long Asked, long Took)>> measured = [];
@@ -24,7 +21,7 @@ internal sealed class RoundTrips(IBootClock clock)
         last.Enqueue((asked, took + 1));
     }
 
-    /// <summary>The shortest of the last few; null: none is known.</summary>
+    /// <summary>The shortest recent round trip, or null if there is none.</summary>
     public TimeSpan? ShortestTo(Address node)
     {
         if (!measured.TryGetValue(node, out var last)) return null;

@@ -10,7 +10,7 @@ public static class RunnerSettings
     private const string Section = "dcron.executor";
     private const string TrustFolder = "trust", OwnCertificate = "dcron.trust.certificate";
 
-    // Not the whole data folder: under systemd jobs start in it.
+    // Not the whole data directory, because under systemd jobs start in it.
     private static readonly string[] WithKeys = [TrustFolder, "keys", "store", "node.conf"];
 
     // Closing a second descriptor of a database would also release SQLite's locks on it.

@@ -11,8 +11,8 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>The work that runs on this node now: starts it, stops what takes too long, and says how each ended.</summary>
-/// <param name="began">Told the process of an attempt, on any thread.</param>
+/// <summary>Starts this node's attempts, enforces their timeouts and reports their results.</summary>
+/// <param name="began">Called with an attempt's process id, on any thread.</param>
 internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock,
     Action<WorkEnded> ended, Action<AttemptId, int> began)
 {
@@ -21,17 +21,17 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     private static readonly OutputBuffer NoOutput = new(capacity: 0);
 
     private readonly Dictionary<AttemptId, AttemptStop> running = [];
-    // By timestamps, which no step of the clock moves.
+    // Monotonic timestamps, which clock adjustments do not affect.
     private readonly PriorityQueue<AttemptId, long> deadlines = new();
 
     public int Count => running.Count;
 
-    /// <summary>What each has written so far; may be read by others.</summary>
+    /// <summary>The output of each running attempt. Other actors may read it.</summary>
     public ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; init; } = [];
 
     public LineLog? Lines { get; init; }
 
-    /// <summary>How long until the next attempt has run for as long as it may; null: none is limited.</summary>
+    /// <summary>The time until the next timeout, or null if no running attempt has one.</summary>
     public TimeSpan? NextDeadline
     {
         get
@@ -46,10 +46,10 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         }
     }
 
-    /// <summary>Starts the work of an attempt. What is over at once is returned; else <c>ended</c> is called when it is, on any thread.</summary>
+    /// <summary>Starts an attempt. Returns its result if it finishes immediately. Otherwise <c>ended</c> is called later, on any thread.</summary>
     public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null, CronLaunch? cron = null)
     {
-        // A no-op ends at once: it needs no place among what runs, and nobody could stop it.
+        // A no-op ends immediately, so it needs no tracking and cannot be stopped.
         if (attempt.Work is not NoopWork)
         {
             Begin(attempt, handover, cron, runners.RunAsync);
@@ -86,7 +86,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         Outputs[run.Attempt.Id] = run.Output;
         // A reload must not change the policy of an attempt that has started.
         var policy = runners.Rules.Allow;
-        // A process or a request takes its time to start: on another thread it does not hold up whatever else is due.
+        // Starting a process or request is slow, so use another thread to avoid delaying other due attempts.
         _ = Task.Run(async () =>
         {
             ResourceUsage? usage = null;
@@ -97,13 +97,13 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
                 Usage = usage,
                 Files = end.Files,
             };
-            // The log is such a line's only destination.
+            // A line that is logged live has no other output destination.
             if (logging is not null) await logging(end);
             ended(logging is null ? await copier.CopyAsync(over, policy, stop.Killed) : over);
         });
     }
 
-    /// <summary>Tells what has run for too long to stop.</summary>
+    /// <summary>Asks the attempts that exceeded their timeout to stop.</summary>
     public void StopOverdue()
     {
         while (NextDeadline <= TimeSpan.Zero) running[deadlines.Dequeue()].TimeOut();
@@ -114,14 +114,14 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         if (running.TryGetValue(id, out var work)) work.Request(outcome, reason);
     }
 
-    /// <summary>The node stops, and none of this was to end.</summary>
+    /// <summary>Stops the running attempts as lost, because the node is shutting down.</summary>
     public void CutOffAll(Func<AttemptId, bool> except)
     {
         foreach (var (id, work) in running)
             if (!except(id)) work.Request(Outcome.Lost, CutOff.Reason(settings.NodeName));
     }
 
-    /// <summary>What was told to stop has no more time, nor has what is done with its output.</summary>
+    /// <summary>Kills the running attempts immediately, and cancels their output copies.</summary>
     public void KillAll(Func<AttemptId, bool> except)
     {
         foreach (var (id, work) in running)
@@ -135,7 +135,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         if (deadlines.Count > MaxPast && deadlines.Count > 4 * running.Count) ForgetPastDeadlines();
     }
 
-    // Else what has a day and ends within a second would stay for that day.
+    // Otherwise an attempt with a one-day timeout that ends in a second would stay queued for a day.
     private void ForgetPastDeadlines()
     {
         var live = deadlines.UnorderedItems.Where(d => running.ContainsKey(d.Element)).ToList();
@@ -144,7 +144,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     }
 }
 
-/// <summary>The work of an attempt is over.</summary>
+/// <summary>The result of an attempt's work.</summary>
 internal readonly record struct WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output)
 {
     public ResourceUsage? Usage { get; init; }

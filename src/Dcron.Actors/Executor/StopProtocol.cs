@@ -1,14 +1,14 @@
 namespace Dcron.Actors.Executor;
 
-/// <summary>To the executor of this node: start nothing more; answered by <see cref="WorkStopped"/> when nothing runs and all that ended is acknowledged.</summary>
+/// <summary>To the local executor: start nothing more. It replies with <see cref="WorkStopped"/> when nothing is running and all results are acknowledged.</summary>
 internal sealed class StopWork
 {
     public static readonly StopWork Instance = new();
 
-    /// <summary>On a node that the cluster has downed. Nobody will acknowledge anything: its next process tells, from the file of starts.</summary>
+    /// <summary>For a downed node, whose results will not be acknowledged. Its next process reports them from the start ledger.</summary>
     public static readonly StopWork Unheard = new();
 
-    /// <summary>The node comes back at once. Commands that its next process can adopt run on, as they also do after <see cref="Unheard"/>.</summary>
+    /// <summary>For an immediate restart. Adoptable commands keep running, as they do after <see cref="Unheard"/>.</summary>
     public static readonly StopWork ForRestart = new();
 }
 
@@ -23,13 +23,13 @@ internal sealed class AskStopTime
     public static readonly AskStopTime Instance = new();
 }
 
-/// <summary>To the executor of this node: end what still runs.</summary>
+/// <summary>To the local executor: ask all running attempts to stop.</summary>
 internal sealed class EndAll
 {
     public static readonly EndAll Instance = new();
 }
 
-/// <summary>To the executor of this node: kill what has not ended since <see cref="EndAll"/>.</summary>
+/// <summary>To the local executor: kill the attempts that are still running after <see cref="EndAll"/>.</summary>
 internal sealed class KillAll
 {
     public static readonly KillAll Instance = new();

@@ -6,19 +6,19 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Copies;
 
-/// <summary>The log of this machine, where cron writes too: a message a line, of facility cron.</summary>
-/// <param name="at">Where its service listens; null: where it does on this system.</param>
+/// <summary>Writes to the local syslog with the cron facility, one message per line.</summary>
+/// <param name="at">The syslog socket's path, or null for the system default.</param>
 internal sealed class SystemLog(string? at = null)
 {
     // Facility 9, cron; severity 6, informational.
     private const int Priority = (9 * 8) + 6;
 
-    /// <summary>What every such service takes in one message.</summary>
+    /// <summary>A message size that every syslog daemon accepts.</summary>
     private const int MaxBytes = 8000;
 
     private readonly string socket = at ?? Unix.Current.SyslogSocket;
 
-    /// <exception cref="IOException">There is none.</exception>
+    /// <exception cref="IOException">The machine has no syslog socket.</exception>
     public async Task WriteAsync(string job, string text, CancellationToken cancel)
     {
         if (!File.Exists(socket)) throw new IOException($"this machine has no syslog at {socket}");

@@ -5,10 +5,7 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>
-/// Work that an earlier process of this node started and that cannot be adopted from a shim. Its exit code can never be known: only that it
-/// has ended, which is looked at now and then.
-/// </summary>
+/// <summary>Watches commands that an earlier process of this node started and that cannot be adopted from a shim. Their exit codes are unknowable, so it only polls until they end.</summary>
 internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<OrphanEnded> ended) : IDisposable
 {
     public static readonly TimeSpan KillGrace = TimeSpan.FromSeconds(10);
@@ -21,7 +18,7 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
     public Unix Unix { get; init; } = Unix.Current;
 
-    /// <summary>Ends or awaits it; <c>ended</c> is called when it is gone, on any thread. What is gone already is returned.</summary>
+    /// <summary>Terminates or awaits an orphan, by policy. Returns the result if it has already ended. Otherwise <c>ended</c> is called later, on any thread.</summary>
     public OrphanEnded? Take(StartedAttempt attempt)
     {
         if ((attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive || !Lives(alive, toEnd: policy != OrphanPolicy.Wait))
@@ -33,7 +30,7 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
         return null;
     }
 
-    /// <summary>Ends it, where it is one of these.</summary>
+    /// <summary>Terminates the attempt if it is a watched orphan.</summary>
     public void End(AttemptId id)
     {
         if (watched.TryGetValue(id, out var stop)) stop.Cancel();
@@ -59,15 +56,14 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
             if (clock.Now() - toldAt >= KillGrace) Signal(alive, LibC.SigKill);
         }
 
-        // What it started in its turn may ignore SIGTERM. Nobody else has its number yet, nor its session's.
+        // Its children may ignore SIGTERM. Neither its process id nor its session id has been reused yet.
         if (stop.IsCancellationRequested) Signal(alive, LibC.SigKill);
         return stop.IsCancellationRequested
             ? "the node's process crashed while it ran, and what was left of it was ended"
             : "the node's process crashed while it ran, and it went on to its end, how is not known";
     }
 
-    // Work ends with its first process, also when that leaves something in the background. Where it is to be ended, that goes as well: the
-    // first process may have died with its node's, of a broken pipe. As long as there is any of that, no other process gets the number.
+    // A command ends with its first process, even if background processes remain. Termination includes those, because the first process may have died of a broken pipe when the node crashed. The process id is not reused while any of them remain.
     private bool Lives(ProcessIdentity process, bool toEnd) => toEnd ? Session.HasRemains(process, Unix) : ProcessIdentity.Of(process.Pid, Unix) == process;
 
     private void Signal(ProcessIdentity process, int signal)
@@ -78,11 +74,11 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
             return;
         }
 
-        // It leads a session of its own, as all shell work does.
+        // The process is a session leader, like every shell command.
         Session.Signal(process.Pid, signal, Unix);
         if (signal == LibC.SigTerm) Session.Signal(process.Pid, Unix.SigCont, Unix);
     }
 }
 
-/// <summary>Work that an earlier process left behind is over.</summary>
+/// <summary>A command that an earlier process left behind has ended.</summary>
 internal sealed record OrphanEnded(StartedAttempt Attempt, string Reason);

@@ -5,38 +5,38 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>What a file of starts holds: the processes that wrote it since the machine was started, and what of their work nobody has acknowledged.</summary>
+/// <summary>The contents of a start ledger: the processes that wrote it since the last boot, and their unacknowledged attempts.</summary>
 internal sealed class StartFile(string boot)
 {
-    /// <summary>More processes than this are not remembered: what the oldest of them had armed has been settled long ago.</summary>
+    /// <summary>Older processes are forgotten, because their armed attempts were settled long ago.</summary>
     private const int MaxProcesses = 50;
 
     private bool ofAnotherLife;
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The processes that wrote the file, oldest first.</summary>
     public List<Incarnation> Processes { get; } = [];
 
     public Dictionary<AttemptId, StartedAttempt> Live { get; } = [];
 
-    /// <summary>While it is read: when what comes next was started.</summary>
+    /// <summary>During parsing, the start time of the attempts that follow.</summary>
     public DateTimeOffset At { get; set; }
 
     /// <summary>Reads to the end of the last complete line.</summary>
-    /// <exception cref="FormatException">It holds something else; the message names the line.</exception>
+    /// <exception cref="FormatException">A line is invalid. The message names it.</exception>
     public static StartFile Read(Stream from, string boot)
     {
         var file = new StartFile(boot);
         using var reader = new StreamReader(from, Encoding.UTF8, leaveOpen: true);
         var text = reader.ReadToEnd();
         var lines = text.Split('\n');
-        // What follows the last line's end was being written when the process died.
+        // Ignore the text after the last newline, which was being written when the process died.
         foreach (var (number, line) in lines.SkipLast(1).Index())
             if (!IsRead(line, file)) throw new FormatException($"line {number + 1} is not a valid start ledger entry: '{line[..Math.Min(line.Length, 80)]}'");
         if (file.ofAnotherLife) file.Live.Clear();
         return file;
     }
 
-    /// <summary>A process began to write. What was written in another life of the machine may lack its end, so nothing is concluded from it.</summary>
+    /// <summary>Handles a process header. Entries from an earlier boot may be truncated, so they are discarded.</summary>
     public bool Begin(string process, string processBoot)
     {
         if (!long.TryParse(process, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value)) return false;

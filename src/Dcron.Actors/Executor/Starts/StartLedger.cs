@@ -9,14 +9,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>
-/// Keeps in a file what this node's process has started, so that after a crash of the process the next one can say of every attempt whether
-/// it had started. A line is written before the work begins; it survives the process without being flushed to the disk, and not the machine.
-/// A lock beside it keeps a second process of the same node out.
-/// </summary>
+/// <summary>Records in a file which attempts this process has started, so that its successor knows after a crash. Each line is written before the attempt starts, without fsync, so it survives a process crash but not a machine crash. A lock file excludes a second process of the same node.</summary>
 internal sealed class StartLedger : IDisposable
 {
-    /// <summary>The file is written anew when it has this many lines, and most are settled.</summary>
+    /// <summary>The file is compacted when it has this many lines and most are settled.</summary>
     private const int CompactAfter = 50_000;
 
     private readonly Lock gate = new();
@@ -28,7 +24,7 @@ internal sealed class StartLedger : IDisposable
     private readonly FallbackFolder? fallback;
     private readonly StartWriter pending = new();
 
-    // Written, and not among what is held yet: that can wait until all that is due has started.
+    // Written to the file but not yet indexed, which is deferred until all due attempts have started.
     private readonly List<DueStart> fresh = [];
     private readonly StartFile held;
     private FileStream? ownership;
@@ -39,12 +35,12 @@ internal sealed class StartLedger : IDisposable
     private StartLedger(string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream> append, FallbackFolder? fallback) =>
         (this.path, this.self, this.boot, this.log, this.append, this.fallback, held) = (path, self, boot, log, append, fallback, new StartFile(boot));
 
-    /// <summary>Reads what earlier processes left, and goes on writing.</summary>
-    /// <param name="path">Null: nothing is kept, and a crash leaves doubt.</param>
-    /// <param name="boot">The <see cref="BootId"/> of now.</param>
-    /// <param name="append">Opens the file for what follows; null: as files are opened.</param>
-    /// <param name="fallback">Takes the file while its disk fails.</param>
-    /// <exception cref="StartsUnusableException">The file cannot be written, or another process has it.</exception>
+    /// <summary>Reads the entries of earlier processes and opens the file for appending.</summary>
+    /// <param name="path">Null to keep no file, so that attempts are in doubt after a crash.</param>
+    /// <param name="boot">The current <see cref="BootId"/>.</param>
+    /// <param name="append">Opens the file for appending, or null for the default.</param>
+    /// <param name="fallback">Holds the file while its disk is failing.</param>
+    /// <exception cref="StartsUnusableException">The file cannot be written, or another process has locked it.</exception>
     public static StartLedger Open(
         string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream>? append = null, FallbackFolder? fallback = null)
     {
@@ -53,13 +49,13 @@ internal sealed class StartLedger : IDisposable
         return ledger;
     }
 
-    /// <summary>Earlier processes of this node: whatever they started and is not in <see cref="Unsettled"/> has been settled, and the rest they never started.</summary>
+    /// <summary>Earlier processes of this node. Any of their attempts that is not in <see cref="Unsettled"/> was either settled or never started.</summary>
     public ImmutableArray<Incarnation> Predecessors { get; private set; } = [];
 
-    /// <summary>What they started and nobody has acknowledged.</summary>
+    /// <summary>The attempts that earlier processes started and that are not acknowledged.</summary>
     public ImmutableArray<StartedAttempt> Unsettled { get; private set; } = [];
 
-    /// <summary>False: the file can be neither written nor removed. It would tell the next process that what starts now never did, so nothing may start.</summary>
+    /// <summary>False if the file can be neither written nor removed. Nothing may start then, because the next process would conclude that it never did.</summary>
     public bool MayStart { get; private set; } = true;
 
     private Dictionary<AttemptId, StartedAttempt> Live
@@ -72,7 +68,7 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    /// <summary>These are about to start. False: none of them may, see <see cref="MayStart"/>.</summary>
+    /// <summary>Records attempts that are about to start. Returns false if they must not. See <see cref="MayStart"/>.</summary>
     public bool Starting(IReadOnlyList<DueStart> due)
     {
         lock (gate)
@@ -93,7 +89,7 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    /// <summary>The work of an attempt is this process. May be called by any thread.</summary>
+    /// <summary>Records an attempt's process. Thread-safe.</summary>
     public void Began(AttemptId id, int pid)
     {
         if (ProcessIdentity.Of(pid) is not { } process) return;
@@ -107,7 +103,7 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    /// <summary>Noted with the next <see cref="Flush"/>, which comes before anybody is told.</summary>
+    /// <summary>Buffers a result until the next <see cref="Flush"/>, which precedes any report.</summary>
     public void Ended(AttemptId id, AttemptResult result)
     {
         lock (gate)
@@ -120,7 +116,7 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    /// <summary>Scheduler and history know how it ended. Noted with whatever is written next.</summary>
+    /// <summary>Marks a result as acknowledged by the scheduler and the history. Buffered until the next write.</summary>
     public void Settled(AttemptId id)
     {
         lock (gate)
@@ -228,7 +224,7 @@ internal sealed class StartLedger : IDisposable
         else isDiskFileOutdated = fallback.Write(path!, WriteTo) is not null;
     }
 
-    // It would deny the later starts to a process that does not find the copy, as in a new container.
+    // The outdated file would hide later starts from a process that cannot find the fallback copy, as in a new container.
     private void RemoveOutdated()
     {
         try
@@ -242,7 +238,7 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    // Only what is not settled. Written beside the old file and then put in its place, so that a crash in between leaves one of both.
+    // Writes only unsettled attempts, to a temporary file that is then renamed, so that a crash leaves one complete version.
     private void WriteTo(string target)
     {
         pending.Clear();
@@ -263,10 +259,10 @@ internal sealed class StartLedger : IDisposable
         lines = 0;
     }
 
-    // Unbuffered: what is written is the system's at once, and outlives this process.
+    // Unbuffered, so that every write reaches the operating system and survives a process crash.
     private static FileStream Append(string to) => new(to, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
 
-    // A file that lacks a start would deny it. Without the file the next process only knows that it does not know.
+    // A file with a missing start would claim that the attempt never ran. Without a file, the next process treats it as unknown.
     private void GiveUp(Exception cause)
     {
         pending.Clear();

@@ -5,12 +5,12 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>Reads the lines of the file of starts. Fields are separated by tabs; a line counts once it is complete.</summary>
+/// <summary>Parses the lines of the start ledger. Fields are tab-separated, and only complete lines count.</summary>
 internal static class StartLines
 {
     public const string None = "-";
 
-    /// <summary>Carries a line out on what was read before it. False: it is none of these lines.</summary>
+    /// <summary>Applies a line to the state read so far. Returns false for an unknown line.</summary>
     public static bool Apply(string line, StartFile file)
     {
         var fields = line.Split('\t');

@@ -8,27 +8,27 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>Gathers the lines that <see cref="StartLines"/> reads. It makes no strings: thousands that are due together wait for their lines.</summary>
+/// <summary>Buffers the lines that <see cref="StartLines"/> parses. It avoids string allocations, because thousands of due attempts may be waiting for it.</summary>
 internal sealed class StartWriter
 {
     private const int MaxDigits = 20;
 
     private readonly ArrayBufferWriter<byte> bytes = new();
 
-    // An attempt's id but for its job's name, which stands first: those that are due together have it in common.
+    // Caches the encoded attempt id after the job name, which attempts that are due together share.
     private (AttemptId Of, byte[] Text) idTail = (default, []);
 
     public ReadOnlySpan<byte> Written => bytes.WrittenSpan;
 
     public void Clear() => bytes.ResetWrittenCount();
 
-    /// <summary>A process begins to write.</summary>
+    /// <summary>Writes the header with which a process begins its entries.</summary>
     public void Process(Incarnation process, string boot) => Add($"N\t{process}\t{boot}\n");
 
-    /// <summary>What follows starts at this time.</summary>
+    /// <summary>Writes the start time of the attempts that follow.</summary>
     public void Time(DateTimeOffset at) => Add("T"u8).Field(at.ToUnixTimeMilliseconds()).Add("\n"u8);
 
-    /// <summary>The work of an attempt is about to start.</summary>
+    /// <summary>Writes that an attempt is about to start.</summary>
     public void Start(AttemptId id, Trigger trigger, long revision, HistoryPolicy keep) =>
         Add("S\t"u8).Add(id).Field((int)trigger).Field(revision).Field(keep.Keep).Field((long?)keep.MaxAge?.TotalMilliseconds).Add("\n"u8);
 
@@ -38,7 +38,7 @@ internal sealed class StartWriter
         .Field((int)result.Outcome).Field(result.ExitCode).Field(result.FinishedAt.ToUnixTimeMilliseconds())
         .Add("\t"u8).Add(Uri.EscapeDataString(result.Reason)).Add("\n"u8);
 
-    /// <summary>Everybody knows how it ended.</summary>
+    /// <summary>Writes that the scheduler and the history have acknowledged an attempt.</summary>
     public void Settled(AttemptId id) => Add("A\t"u8).Add(id).Add("\n"u8);
 
     private StartWriter Add(AttemptId id)

@@ -5,17 +5,17 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>An attempt that a process of this node has started, as far as its file of starts knows it.</summary>
-/// <param name="Keep">Of its job, for the record in the history.</param>
+/// <summary>An attempt as recorded in the start ledger.</summary>
+/// <param name="Keep">The job's retention policy, for the history record.</param>
 internal readonly record struct StartedAttempt(AttemptId Id, DateTimeOffset StartedAt, Trigger Trigger, long Revision, HistoryPolicy Keep)
 {
-    /// <summary>Null: it has none, or the node's process died before it could be noted.</summary>
+    /// <summary>Null if the attempt has no process, or the node crashed before recording it.</summary>
     public ProcessIdentity? Process { get; init; }
 
-    /// <summary>Null: it had not ended by then.</summary>
+    /// <summary>Null if no result was recorded.</summary>
     public AttemptResult? Result { get; init; }
 
-    /// <summary>As the ledger has it; what the work was is not kept, since it is not started again.</summary>
+    /// <summary>Converts to an executor ledger entry. The work is not stored, because it is never restarted.</summary>
     public ArmedAttempt ToArmed() => new(Id, StartedAt, Trigger, Revision, new NoopWork(), null, JobDefinition.DefaultKillGrace, Keep);
 
     public static StartedAttempt Of(ArmedAttempt attempt, DateTimeOffset at) => new(attempt.Id, at, attempt.Trigger, attempt.Revision, attempt.History);

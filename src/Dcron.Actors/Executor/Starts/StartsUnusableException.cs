@@ -1,4 +1,4 @@
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>A node cannot keep its file of starts, and so cannot start. The message says why and what to do.</summary>
+/// <summary>The start ledger is unusable, so the node cannot start. The message gives the cause and the remedy.</summary>
 public sealed class StartsUnusableException(string message, Exception inner) : Exception(message, inner);
