@@ -23,9 +23,12 @@ internal static class Draining
         $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)Longest(settings).TotalMilliseconds} ms");
 
     public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () => NodeRemoval.IsRemoved(system)
-            ? DrainAsync(executor, StopWork.Unheard, TimeSpan.Zero, clock)
-            : DrainAsync(executor, ComesBack(system) ? StopWork.ForRestart : StopWork.Instance, settings.DrainTimeout, clock));
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () =>
+        {
+            if (NodeRemoval.IsRemoved(system)) return DrainAsync(executor, StopWork.Unheard, TimeSpan.Zero, clock);
+            var stop = ComesBack(system) ? StopWork.ForRestart : StopWork.Instance;
+            return DrainAsync(executor, stop, settings.DrainTimeout, clock);
+        });
 
     /// <summary>
     /// Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed attempts by then; with the stop

@@ -71,7 +71,11 @@ internal sealed partial class ExecutorActor
 
         if (drainedTo is null || ledger.Running > LeftToSuccessor) return;
         // Wait for the scheduler to revoke the armed attempts, but not indefinitely, because there may be no scheduler.
-        if (!isUnheard && !((ledger.Armed == 0 || clock.Now() >= giveUpArmedAt) && AreResultsSettled())) return;
+        if (!isUnheard)
+        {
+            var isDoneWithArmed = ledger.Armed == 0 || clock.Now() >= giveUpArmedAt;
+            if (!isDoneWithArmed || !AreResultsSettled()) return;
+        }
         LeaveCommands();
         drainedTo.Tell(WorkStopped.Instance);
     }

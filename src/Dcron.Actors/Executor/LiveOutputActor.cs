@@ -84,7 +84,13 @@ internal sealed class LiveOutputActor : UntypedActor
         return new OutputRead(Here: true, ended && (part is null || part.Next >= written), written, part);
     }
 
-    private void SetTimer(DateTimeOffset now) => timer.At(waiting.Count > 0 ? now + LookEvery : read.Count > 0 ? now + ReaderIsGoneAfter : null);
+    private void SetTimer(DateTimeOffset now)
+    {
+        DateTimeOffset? wakeAt = null;
+        if (waiting.Count > 0) wakeAt = now + LookEvery;
+        else if (read.Count > 0) wakeAt = now + ReaderIsGoneAfter;
+        timer.At(wakeAt);
+    }
 
     private sealed record Reader(AskOutput Asked, IActorRef Asker, DateTimeOffset Until);
 }

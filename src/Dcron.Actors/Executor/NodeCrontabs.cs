@@ -73,10 +73,10 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         var (job, node) = (attempt.Id.Execution.Job, attempt.Id.Node);
         var line = lines.GetValueOrDefault(job);
         var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
-        whySkipped = line is null || line.Job.Crontab!.Digest != attempt.LineDigest ? StoredReason.Declined(node)
-            : duplicate is not null ? StoredReason.Duplicate(duplicate.Of)
-            : RunningUnderEarlierName(attempt) is { } earlier ? StoredReason.Overlap(earlier)
-            : "";
+        if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest) whySkipped = StoredReason.Declined(node);
+        else if (duplicate is not null) whySkipped = StoredReason.Duplicate(duplicate.Of);
+        else if (RunningUnderEarlierName(attempt) is { } earlier) whySkipped = StoredReason.Overlap(earlier);
+        else whySkipped = "";
         return whySkipped.Length == 0 ? line : null;
     }
 

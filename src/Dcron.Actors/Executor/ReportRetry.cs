@@ -18,7 +18,8 @@ internal sealed class ReportRetry
     /// <param name="any">Whether anything was resent.</param>
     public void Done(bool any, DateTimeOffset now)
     {
-        wait = !any ? First : wait * 2 < Longest ? wait * 2 : Longest;
+        if (!any) wait = First;
+        else wait = wait * 2 < Longest ? wait * 2 : Longest;
         at = now + wait;
     }
 }
