@@ -12,11 +12,11 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>A process to start, with everything found and checked: what can be said about a mistake is said before anything runs.</summary>
+/// <summary>A fully resolved and validated process to start, so that configuration errors are reported before anything runs.</summary>
 /// <param name="Program">Absolute path.</param>
-/// <param name="Arguments">Without the program itself.</param>
-/// <param name="RawArguments">On Windows: the command line as it stands, in place of the arguments.</param>
-/// <param name="Stdin">Null: standard input is empty.</param>
+/// <param name="Arguments">The arguments, excluding the program name.</param>
+/// <param name="RawArguments">On Windows, a verbatim command line that replaces the arguments.</param>
+/// <param name="Stdin">The standard input, or null for none.</param>
 public sealed record Launch(
     string Program,
     ImmutableArray<string> Arguments,
@@ -25,27 +25,27 @@ public sealed record Launch(
     IReadOnlyDictionary<string, string> Environment,
     string? Stdin)
 {
-    /// <summary>What tells a process of whose attempt it is.</summary>
+    /// <summary>Environment variables that identify a process's attempt.</summary>
     public const string ExecutionVariable = "DCRON_EXECUTION_ID", NodeVariable = "DCRON_NODE", AttemptVariable = "DCRON_ATTEMPT";
 
     /// <summary>Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without decoding it.</summary>
     public ReadOnlyMemory<byte>? EncodedEnvironment { get; init; }
 
-    /// <summary>The user that <see cref="Program"/> is to become first; null: it stays the node's.</summary>
+    /// <summary>The user that <see cref="Program"/> switches to first, or null to keep the node's user.</summary>
     public string? RunAsUser { get; init; }
 
-    /// <summary>User and group that must be able to open the standard streams by name, as <c>/dev/stderr</c>; null: those of the node.</summary>
+    /// <summary>The user and group that must be able to open the standard streams by path, such as <c>/dev/stderr</c>. Null means the node's.</summary>
     public (uint User, uint Group)? StreamsOf { get; init; }
 
-    /// <summary>Bytes that all of its processes may hold; null: no limit.</summary>
+    /// <summary>Memory limit in bytes for the process tree, or null for no limit.</summary>
     public long? MemoryLimit { get; init; }
 
-    /// <summary>Its peak memory is sampled, which takes a scan of all processes each second.</summary>
+    /// <summary>Whether to sample peak memory, which scans all processes every second.</summary>
     public bool SamplesMemory { get; init; } = true;
 
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 
-    /// <summary>On Windows, of lines that are no UTF-8; null: all is in <see cref="OutputEncoding"/>.</summary>
+    /// <summary>On Windows, the code page for lines that are not valid UTF-8. Null if all output is in <see cref="OutputEncoding"/>.</summary>
     public Encoding? CodePage { get; init; }
 
     public Unix Unix { get; init; } = Unix.Current;
@@ -56,13 +56,13 @@ public sealed record Launch(
     /// <inheritdoc cref="ShellWork.SuccessExitCodes"/>
     public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
 
-    /// <summary>Null: the program is started directly.</summary>
+    /// <summary>Null if the program starts without the PAM wrapper.</summary>
     internal PamRequest? Pam { get; init; }
 
-    /// <summary>For the PAM wrapper itself: its <see cref="PamProgram.Channel"/>.</summary>
+    /// <summary>The <see cref="PamProgram.Channel"/>, set only when launching the PAM wrapper itself.</summary>
     internal SafeHandle? PamChannel { get; init; }
 
-    /// <param name="pamWrapper">The command line of <see cref="PamProgram"/>; empty: this node cannot use one.</param>
+    /// <param name="pamWrapper">The command line of <see cref="PamProgram"/>, or empty if this node cannot use it.</param>
     /// <exception cref="CannotStartException"/>
     public static Launch Of(ShellWork work, Run run, NodeEnvironment node, Unix? unix = null, ImmutableArray<string> pamWrapper = default)
     {
@@ -85,7 +85,7 @@ public sealed record Launch(
 
         var environment = inherited;
         foreach (var (name, value) in own) environment[name] = value;
-        // Root does not look for a file that a user's crontab names, since the error would tell whether it exists.
+        // Root must not look up a file that a user's crontab names, because the error would reveal whether it exists.
         Func<string, string> find = isLikeCron ? name => Path.GetFullPath(name, directory) : name => Programs.Find(name, directory, environment, run.Node);
         var launch = work.Command is { } command
             ? OfCommand(command, work.Arguments, find(work.Shell ?? DefaultShell), directory, environment, run.Node)
@@ -103,7 +103,7 @@ public sealed record Launch(
 
     private static string DefaultShell => OperatingSystem.IsWindows() ? WindowsCommand.Cmd : "/bin/sh";
 
-    // In two parts, since the variables of a PAM session rank between them.
+    // Returns two parts, because a PAM session's variables override the first but not the second.
     private static (Dictionary<string, string> Inherited, Dictionary<string, string> Own) EnvironmentOf(
         ShellWork work, Run run, Account? account, NodeEnvironment node)
     {
@@ -120,7 +120,7 @@ public sealed record Launch(
     {
         if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
             throw new CannotStartException($"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings");
-        // macOS takes the rlimit and does not hold a process to it.
+        // macOS accepts the memory rlimit but does not enforce it.
         if (limits.Memory > 0 && !launch.Unix.HasProc)
             throw new CannotStartException($"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings");
         var steps = limits.Steps(keepsLower: launch.Pam is not null).ToList();
@@ -140,7 +140,7 @@ public sealed record Launch(
         if (OperatingSystem.IsWindows() && WindowsCommand.RawArgumentsOf(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw)
             return new(program, [], raw, directory, environment, null);
 
-        // What follows the command is its $0, $1, $2 and so on.
+        // The arguments after the command become its $0, $1, $2 and so on.
         string[] positional = arguments.IsDefaultOrEmpty ? [] : [program, .. arguments];
         return new(program, ["-c", command, .. positional], null, directory, environment, null);
     }
@@ -164,7 +164,7 @@ public sealed record Launch(
         return account;
     }
 
-    // As cron does it: the job's own environment can still say otherwise.
+    // Sets the same variables as cron. The job's environment can override them.
     private static void ActAs(Account account, ShellWork work, Dictionary<string, string> environment)
     {
         environment["HOME"] = account.Home;
@@ -173,7 +173,7 @@ public sealed record Launch(
         environment["SHELL"] = work.Shell ?? "/bin/sh";
     }
 
-    // A node that a service manager started has none of these, and "rm -rf $HOME/tmp/*" would clear /tmp.
+    // A node started by a service manager may lack these variables, and "rm -rf $HOME/tmp/*" would then clear /tmp.
     private static void CompleteForNode(ShellWork work, Dictionary<string, string> environment)
     {
         environment.TryAdd("SHELL", work.Shell ?? "/bin/sh");

@@ -4,10 +4,7 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// The node's environment as far as jobs inherit it. What configures the node itself is left out: it may hold secrets (a database's
-/// password), and a job must not answer the service manager in the node's place.
-/// </summary>
+/// <summary>The part of the node's environment that jobs can inherit. The node's own configuration is excluded, because it may hold secrets such as a database password. So are the service manager's variables, because a job must not notify it on the node's behalf.</summary>
 public sealed class NodeEnvironment
 {
     private static readonly string[] OfTheServiceManager =
@@ -31,16 +28,16 @@ public sealed class NodeEnvironment
         }
     }
 
-    /// <param name="isContainer">For <c>dcrond --crontab</c>, whose commands get the whole environment but the node's credentials.</param>
+    /// <param name="isContainer">True for <c>dcrond --crontab</c>, whose commands get the whole environment except the node's credentials.</param>
     public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) => new(Select(inherited, isContainer).Variables, Names);
 
-    /// <summary>The <see cref="SecretForms"/> of the sensitive variables in such a <see cref="Copy"/>.</summary>
+    /// <summary>The <see cref="SecretForms"/> of the sensitive variables that <see cref="Copy"/> returns.</summary>
     internal byte[][] SecretsIn(InheritedVariables inherited, bool isContainer) => Select(inherited, isContainer).Secrets;
 
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, Names);
 
-    // A selection changes only with a reload.
+    // Cached, because a selection changes only on a reload.
     private Selection Select(InheritedVariables rule, bool isContainer)
     {
         ref var cached = ref isContainer ? ref ofContainer : ref listed;

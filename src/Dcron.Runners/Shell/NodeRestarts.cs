@@ -14,8 +14,8 @@ internal sealed class NodeRestarts
 
     private int failures;
 
-    /// <param name="wasRequested">The node was sent SIGUSR2.</param>
-    /// <returns>The pause before the next start; null: the container ends.</returns>
+    /// <param name="wasRequested">Whether the node was sent SIGUSR2.</param>
+    /// <returns>The delay before the restart, or null if the container should exit.</returns>
     public TimeSpan? After(int exitCode, TimeSpan uptime, bool wasRequested)
     {
         if (uptime >= StableAfter) failures = 0;

@@ -2,17 +2,14 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Reads what a process and all that it starts write, for as long as any of them has the pipe open: a reader that left would end what a job
-/// leaves in the background with SIGPIPE. It waits without a thread.
-/// </summary>
+/// <summary>Reads a process tree's output asynchronously until the last writer closes the pipe. Closing it earlier would kill a job's background processes with SIGPIPE.</summary>
 internal sealed class OutputPipe
 {
-    // Most work writes little: a small buffer, and a large one for that which fills it.
+    // Most jobs write little, so start with the small buffer and switch once it fills.
     private const int Small = 2048;
     private const int Large = 64 * 1024;
 
-    // What is thrown away must not cost a processor: whoever writes more than some 15 MB a second into nothing has to wait.
+    // Throttles discarded output to about 15 MB/s, so that it cannot occupy a whole CPU core.
     private const int MaxAtOnce = 160 * 1024;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
@@ -23,7 +20,7 @@ internal sealed class OutputPipe
     private readonly PipeBacklog? ahead;
     private EncodedOutput? output;
 
-    /// <param name="files">Where the output also goes. Reading waits for them.</param>
+    /// <param name="files">Files that also receive the output. They apply backpressure to reading.</param>
     /// <param name="own">The backlog of this pipe, if another one waits for it.</param>
     /// <param name="ahead">The backlog of another pipe, which goes into the output first.</param>
     public OutputPipe(Stream from, EncodedOutput output, OutputFiles? files, TimeProvider clock, PipeBacklog? own = null, PipeBacklog? ahead = null)
@@ -32,10 +29,10 @@ internal sealed class OutputPipe
         Closed = ReadAsync(from);
     }
 
-    /// <summary>Nobody can write any more.</summary>
+    /// <summary>Completes when all writers have closed the pipe.</summary>
     public Task Closed { get; }
 
-    /// <summary>What comes from here on is read and thrown away.</summary>
+    /// <summary>Discards all further output.</summary>
     public void Forget()
     {
         lock (gate)
@@ -55,7 +52,7 @@ internal sealed class OutputPipe
         }
         catch (Exception fault) when (fault is IOException or ObjectDisposedException)
         {
-            // The pipe broke with its process: what came is what there is.
+            // The pipe broke when its process ended. Keep the output received so far.
         }
     }
 
@@ -72,7 +69,7 @@ internal sealed class OutputPipe
                 if (count < buffer.Length || count == Large) continue;
 
                 buffer = new byte[Large];
-                // Reads of a pipe that is never empty do not wait, so the constructor would not return: no other pipe read, no timeout.
+                // Reads of a pipe that is never empty complete synchronously. Without a yield the constructor would never return, blocking the other pipe and the timeout.
                 await Task.Yield();
             }
         }

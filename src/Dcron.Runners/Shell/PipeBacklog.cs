@@ -3,13 +3,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Lets the reader of standard error wait until the reader of standard output has caught up. Otherwise a final error overtakes the thousands
-/// of lines that are still in the other pipe, and is missing from the end of the output, which alerts quote. For Unix, and for one waiter.
-/// </summary>
+/// <summary>Makes the stderr reader wait until the stdout reader has caught up. Otherwise a final error would overtake thousands of buffered lines and be missing from the output's tail, which alerts quote. Unix only, with a single waiter.</summary>
 internal sealed class PipeBacklog(Stream stdout)
 {
-    // A full pipe and one read of it. Anything beyond was written after the wait began, and endless output must not block standard error.
+    // One full pipe plus one read. Anything more was written after the wait began, and endless output must not block stderr.
     private const int MaxBacklog = 2 * 64 * 1024;
 
     private readonly Lock gate = new();
@@ -21,8 +18,8 @@ internal sealed class PipeBacklog(Stream stdout)
     // Any other stream holds the whole output of a command that has ended.
     private bool IsReadable => stdout is not PipeStream pipe || LibC.IsReadable((int)pipe.SafePipeHandle.DangerousGetHandle());
 
-    /// <summary>How many bytes the reader of standard output may ask for next.</summary>
-    /// <param name="added">What it has added to the output since its previous call.</param>
+    /// <summary>Returns how many bytes the stdout reader may request next.</summary>
+    /// <param name="added">Bytes that the reader has appended to the output since its previous call.</param>
     public int NextRead(int added, int bufferSize)
     {
         lock (gate)
@@ -30,12 +27,12 @@ internal sealed class PipeBacklog(Stream stdout)
             isReading = IsReadable;
             remaining -= added;
             if (!isReading || (waiter is not null && remaining <= 0)) Release();
-            // A read that waits takes one byte. The rest stays in the pipe, where ClearedAsync can see it before that read has returned.
+            // A blocking read takes only one byte. The rest stays in the pipe, where a waiter can see it before that read returns.
             return isReading ? bufferSize : 1;
         }
     }
 
-    /// <summary>No more of standard output is kept. Call it before the stream is disposed.</summary>
+    /// <summary>Signals that stdout is no longer captured. Call this before disposing the stream.</summary>
     public void Close()
     {
         lock (gate)
@@ -45,7 +42,7 @@ internal sealed class PipeBacklog(Stream stdout)
         }
     }
 
-    /// <summary>Completes when what has been written to standard output so far is in the output.</summary>
+    /// <summary>Completes when everything written to stdout so far has been captured.</summary>
     public Task ClearedAsync()
     {
         lock (gate)

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>posix_spawn: starts a program as leader of a new session, and tells exactly why it could not.</summary>
+/// <summary>Starts a program as a session leader with posix_spawn, and reports the exact cause of a failure.</summary>
 internal static unsafe class PosixSpawn
 {
     private const int SetSignalDefaults = 0x04, SetSignalMask = 0x08;
@@ -16,7 +16,7 @@ internal static unsafe class PosixSpawn
     private static readonly delegate* unmanaged<byte*, int, int> AddCloseFrom = (delegate* unmanaged<byte*, int, int>)
         (NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "posix_spawn_file_actions_addclosefrom_np", out var address) ? address : 0);
 
-    /// <returns>The process id, which is also that of the group.</returns>
+    /// <returns>The process id, which is also the process group id.</returns>
     /// <exception cref="CannotStartException"/>
     public static int Start(Launch launch, SafePipeHandle output, SafePipeHandle? errors, SafePipeHandle? input)
     {
@@ -76,7 +76,7 @@ internal static unsafe class PosixSpawn
         }
     }
 
-    // One allocation: the pointers, a null pointer, and behind them the texts.
+    // One allocation holds the pointers, a null pointer and then the strings.
     public static byte** Texts(ReadOnlySpan<byte> block)
     {
         var count = block.Count((byte)0);
@@ -88,7 +88,7 @@ internal static unsafe class PosixSpawn
         return pointers;
     }
 
-    // .NET ignores SIGPIPE, and the node may have been started with others ignored; a job gets every signal as it should be.
+    // Resets all signals to their defaults for the job. .NET ignores SIGPIPE, and the node may have inherited other ignored signals.
     private static nint MakeAttributes()
     {
         var attributes = (byte*)NativeMemory.AllocZeroed(1024);

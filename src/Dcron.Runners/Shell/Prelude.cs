@@ -2,20 +2,20 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>A shell that prepares the process of a job and then becomes its program, since posix_spawn runs nothing of ours in between.</summary>
+/// <summary>A shell that prepares a job's process and then execs its program, because posix_spawn cannot run custom code before exec.</summary>
 internal static class Prelude
 {
-    /// <summary>How its complaints begin.</summary>
+    /// <summary>The shell's $0, which prefixes its error messages.</summary>
     public const string Name = "dcron-run-as";
 
     private const string Sh = "/bin/sh";
     private const string Held = "DCRON_HELD_";
 
-    /// <param name="steps">Commands, none with text of a job in it. If one fails the job does not start.</param>
+    /// <param name="steps">Shell commands, which must not contain job-supplied text. If one fails, the job does not start.</param>
     public static Launch Wrap(Launch launch, IEnumerable<string> steps)
     {
         var (script, environment) = (steps.ToList(), launch.Environment.ToDictionary());
-        // With LD_PRELOAD a job's code would run in setpriv, as root, and before any limit: such variables get their names last of all.
+        // Set variables such as LD_PRELOAD last. Otherwise a job's code would run inside setpriv, as root and before any limit applies.
         foreach (var (name, value) in launch.Environment.Where(variable => IsWord(variable.Key) && CodeVariables.ActsOnAll(variable.Key)))
         {
             environment.Remove(name);

@@ -3,13 +3,13 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Finds the file that a program's name means, the way a shell would.</summary>
+/// <summary>Resolves a program name to a file, as a shell does.</summary>
 internal static class Programs
 {
     /// <summary>The PATH of a job that neither sets nor inherits one.</summary>
     public const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /// <param name="name">A name to look up in PATH, or a path, which counts from the working directory.</param>
+    /// <param name="name">A name to look up in PATH, or a path relative to the working directory.</param>
     /// <exception cref="CannotStartException"/>
     public static string Find(string name, string directory, IReadOnlyDictionary<string, string> environment, string node)
     {

@@ -5,17 +5,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Learns from SIGCHLD which children have ended. One for the whole process, because children and signals are. It only ever collects
-/// children that it was given, so that processes started by other means keep their exit codes. Each second it notes how much memory they hold.
-/// </summary>
+/// <summary>Reaps exited children on SIGCHLD and samples their memory every second. It is static because children and signals are process-wide. It reaps only registered children, so that processes started by other code keep their exit codes.</summary>
 [UnsupportedOSPlatform("windows")]
 internal static class Reaper
 {
     private static readonly ConcurrentDictionary<int, UnixChild> Children = new();
     private static PosixSignalRegistration? signal;
 
-    /// <summary>To be called before the first child is started.</summary>
+    /// <summary>Call this before starting the first child.</summary>
     public static void Prepare()
     {
         if (Volatile.Read(ref signal) is not null) return;
@@ -27,7 +24,7 @@ internal static class Reaper
     public static void Watch(UnixChild child)
     {
         Children[child.Pid] = child;
-        // It may have ended before it was known here; its signal then found nobody.
+        // The child may have exited before it was registered, in which case its SIGCHLD was missed.
         Collect(child);
     }
 
@@ -43,28 +40,28 @@ internal static class Reaper
             }
             catch (IOException)
             {
-                // The node is out of handles just now; the next second may do.
+                // The node is temporarily out of file descriptors. Retry on the next tick.
             }
         }
     }
 
-    // Signals coalesce: one may stand for many children.
+    // Signals coalesce, so one SIGCHLD may cover many children.
     private static void CollectEnded()
     {
         while (LibC.AnyEnded() is var pid and not 0)
         {
             if (Children.TryGetValue(pid, out var child) && Collect(child)) continue;
-            // A child of somebody else, or one not known yet, stands in the way: look at each of ours.
+            // An unregistered child hides the others from waitid, so check each registered one.
             foreach (var other in Children.Values) Collect(other);
             return;
         }
     }
 
-    /// <summary>Forgets the child if it has ended.</summary>
+    /// <summary>Reaps and unregisters the child if it has exited.</summary>
     public static bool Collect(UnixChild child)
     {
         if (!child.TryReap()) return false;
-        // Only this entry: the id may belong to the next child already.
+        // Remove only this exact entry, because the pid may already belong to a new child.
         Children.TryRemove(KeyValuePair.Create(child.Pid, child));
         return true;
     }

@@ -4,13 +4,10 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Runs a program as another user, by way of <c>setpriv</c> of util-linux: it sets user, group and supplementary groups and then becomes
-/// the program, so process id and exit code stay those of the job.
-/// </summary>
+/// <summary>Runs a program as another user through util-linux's <c>setpriv</c>. It sets the user and groups and then execs the program, so the process id and exit code are the job's.</summary>
 internal static class RunAs
 {
-    /// <summary>How complaints begin, on standard error, that come before the job: those of setpriv, and those of our shell under this name.</summary>
+    /// <summary>Prefixes of the errors that setpriv and the prelude shell print before the job starts.</summary>
     private static readonly string[] Complaints = ["setpriv: ", $"{Prelude.Name}: "];
 
     private static readonly string[] Places = ["/usr/bin/setpriv", "/bin/setpriv", "/usr/sbin/setpriv", "/sbin/setpriv", "/usr/local/bin/setpriv"];
@@ -23,7 +20,7 @@ internal static class RunAs
             ?? throw new CannotStartException(
                 $"node {node} has no setpriv of util-linux, which is needed to run a job as '{account.Name}'; install util-linux (2.31 or later), or run a node as '{account.Name}'");
 
-        // setpriv still has root's capabilities when it executes; the shell has them no more, and so is told what the user may not execute.
+        // setpriv still has root's capabilities when it execs. The shell does not, so the user's execute permissions apply to the program.
         launch = Prelude.Wrap(launch, steps);
         return launch with
         {
@@ -38,7 +35,7 @@ internal static class RunAs
     internal static bool IsOfBusyBox(string program) =>
         File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target && target.Name.StartsWith("busybox", StringComparison.Ordinal);
 
-    /// <summary>What was said where the way to the job, and not the job, failed; null: it was the job.</summary>
+    /// <summary>Returns the error message if setpriv or the prelude failed, or null if the job itself did.</summary>
     public static string? Failure(ChildExit exit, OutputBuffer output)
     {
         if (exit.Code is not (1 or 2 or 126 or 127) || output.Written > 4096) return null;

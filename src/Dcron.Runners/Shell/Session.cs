@@ -3,7 +3,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>The processes of a session: all that a shell work has started, as far as it has not made a session of its own.</summary>
+/// <summary>The processes of a Unix session: everything that a shell job has started, except processes that created their own session.</summary>
 public static class Session
 {
     private const int MaxPasses = 20;
@@ -13,31 +13,31 @@ public static class Session
     private static Dictionary<int, long>? pages;
     private static long pagesReadAt;
 
-    /// <summary>Whether those are known that have left the process group of the session's first process.</summary>
+    /// <summary>Whether processes that left the session leader's process group can be found.</summary>
     public static bool IsKnown => Unix.Current.HasProc;
 
-    /// <summary>Bytes of memory that they hold, or held a moment ago. Pages that several share count for each.</summary>
+    /// <summary>The session's recent memory use in bytes. Shared pages count once per process.</summary>
     public static long Memory(int session) => Lately().GetValueOrDefault(session) * Environment.SystemPageSize;
 
-    /// <summary>The same of now, for those sessions that are wanted.</summary>
+    /// <summary>The current memory use in bytes of the selected sessions.</summary>
     public static IEnumerable<KeyValuePair<int, long>> MemoryOf(Func<int, bool> isWanted) =>
         All(isWanted).AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
 
     public static bool HasProcesses(int session) => Processes(session).Any(p => p.Runs);
 
-    /// <summary>Whether the first process or anything else of its session still runs. Until then no other process gets its number.</summary>
+    /// <summary>Whether the leader or any other process of its session still runs. The leader's pid cannot be reused while this is true.</summary>
     public static bool HasRemains(ProcessIdentity first, Unix unix) =>
         ProcessIdentity.Of(first.Pid, unix) == first || (unix.HasProc && OutlivesLeader(first.Pid, unix));
 
-    /// <summary>Whether a session whose first process has ended still has others. A new process with that number shows that it has none.</summary>
+    /// <summary>Whether a session still has processes after its leader has exited. A new process with the leader's pid proves that it has none.</summary>
     public static bool OutlivesLeader(int session, Unix unix) =>
         unix.HasProc ? ProcessStat.Of(session) is not { Runs: true } && HasProcesses(session) : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
 
-    /// <summary>The first processes of all sessions of this machine that still run; none where <see cref="IsKnown"/> is false.</summary>
+    /// <summary>All running session leaders on this machine. Empty if <see cref="IsKnown"/> is false.</summary>
     public static IEnumerable<ProcessStat> Leaders() => IsKnown ? All().Where(p => p.Pid == p.Session && p.Runs) : [];
 
-    /// <summary>Signals all of them. The caller sees to it that the number is still that of the session.</summary>
-    /// <param name="session">The number of its first process.</param>
+    /// <summary>Signals all processes of the session. The caller must ensure that the id has not been reused.</summary>
+    /// <param name="session">The session leader's pid.</param>
     public static void Signal(int session, int signal, Unix unix)
     {
         _ = LibC.kill(-session, signal);
@@ -46,7 +46,7 @@ public static class Session
 
     private static void SignalOtherGroups(int session, int signal)
     {
-        // One that is about to die may have started another since the list was read; one that is only asked to end is asked once.
+        // Repeat SIGKILL, because a process may have forked since the list was read. Other signals are sent once.
         for (var pass = 0; pass < (signal == LibC.SigKill ? MaxPasses : 1); pass++)
         {
             var others = Processes(session).Where(p => p.Group != session && p.Runs).ToList();
@@ -57,7 +57,7 @@ public static class Session
 
     private static IEnumerable<ProcessStat> Processes(int session) => All(its => its == session).Where(p => p.Session == session);
 
-    // Asking for the session is far cheaper than reading a file for each process of the machine, and a run that replaces another waits for this.
+    // Filter with getsid first. It is much cheaper than reading a /proc file per process, and a replacing run waits for this scan.
     private static IEnumerable<ProcessStat> All(Func<int, bool>? isWanted = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
@@ -68,7 +68,7 @@ public static class Session
         }
     }
 
-    // Hundreds of jobs may have a limit: one look at all processes is enough for all of them.
+    // Hundreds of jobs may have a memory limit, so they share one cached scan.
     private static IReadOnlyDictionary<int, long> Lately()
     {
         lock (Gate)

@@ -9,7 +9,7 @@ using Dcron.Runners.Shell.Shim;
 namespace Dcron.Runners.Shell;
 
 /// <summary>Checks a shell job against the node, and hands the resulting command to a <see cref="Supervisor"/>.</summary>
-/// <param name="shims">Where the supervisor runs; null: in this process.</param>
+/// <param name="shims">The shims that host the supervisor, or null to run it in this process.</param>
 public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 {
     public string Kind => ShellWork.KindName;
@@ -18,7 +18,7 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 
     internal Unix Unix { get; init; } = Unix.Current;
 
-    /// <summary>The shim's program with another verb; empty: this node cannot open PAM sessions.</summary>
+    /// <summary>The shim's command line with the PAM verb, or empty if this node cannot open PAM sessions.</summary>
     internal ImmutableArray<string> PamWrapper { get; init; } =
         OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.Program is [.. var program, ShimProgram.Verb] ? program.Add(PamProgram.Verb) : [];
 
@@ -40,7 +40,7 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
         }
     }
 
-    /// <summary>What to mask in the output of this run, because it inherits it from the node. Under cron's rules, it inherits nothing.</summary>
+    /// <summary>The secrets that this run inherits from the node, for masking. A run with cron's environment inherits none.</summary>
     internal byte[][] InheritedSecrets(Run run) =>
         run.Cron is { InheritsEnvironment: false } ? [] : Variables.SecretsIn(run.Rules.Inherited, isContainer: run.Cron is not null);
 

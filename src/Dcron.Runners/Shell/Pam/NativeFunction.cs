@@ -3,15 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>
-/// A C function that takes integers and pointers, on 64-bit Linux. The runtime binds a LibraryImport at its first call, which needs memory.
-/// These are bound in advance and share one stub, so after one call of any of them the others need none.
-/// </summary>
+/// <summary>A C function that takes integers and pointers, on 64-bit Linux. The runtime binds a LibraryImport on its first call, which allocates. These functions are bound in advance and share one stub, so after the first call none of them allocates.</summary>
 internal readonly unsafe struct NativeFunction(nint address)
 {
     public static NativeFunction OfLibC(string name) => Of(NativeLibrary.GetMainProgramHandle(), name);
 
-    /// <param name="library">0: it is not installed, and the function must not be called.</param>
+    /// <param name="library">The library handle, or 0 if it is not installed. The function must then not be called.</param>
     public static NativeFunction Of(nint library, string name) => new(library == 0 ? 0 : NativeLibrary.GetExport(library, name));
 
     [MethodImpl(MethodImplOptions.NoInlining)]

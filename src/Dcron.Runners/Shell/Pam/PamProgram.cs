@@ -6,10 +6,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>
-/// The process <c>dcrond pam</c>: the parent of one command, which holds its PAM session. PAM modules change the process that calls them,
-/// so neither node nor shim can. Its standard streams are the command's, and its shim is on descriptor <see cref="Channel"/>.
-/// </summary>
+/// <summary>The <c>dcrond pam</c> process, which is the parent of one command and holds its PAM session. PAM modules modify the calling process, so neither the node nor the shim can call them. It shares the command's standard streams and talks to its shim on descriptor <see cref="Channel"/>.</summary>
 public static unsafe class PamProgram
 {
     public const string Verb = "pam";
@@ -18,13 +15,13 @@ public static unsafe class PamProgram
 
     internal const string OwnService = "dcron-cron", DefaultService = "other";
 
-    /// <summary>The descriptors up to this one are taken while the runtime starts, so that PAM modules find free ones under a low nofile limit.</summary>
+    /// <summary>Descriptors up to this one are reserved while the runtime starts, so that PAM modules find free ones under a low nofile limit.</summary>
     internal const int LastReserved = 15;
 
     /// <summary>Set by the shim. Without it, <see cref="Channel"/> is one of the runtime's descriptors.</summary>
     internal const string Marker = "DCRON_PAM_WRAPPER";
 
-    /// <summary>Must be called on the main thread, because pam_loginuid can change no other. Returns only if no shim has started the process.</summary>
+    /// <summary>Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was not started by a shim.</summary>
     [SupportedOSPlatform("linux")]
     public static int Run()
     {
@@ -37,7 +34,7 @@ public static unsafe class PamProgram
         return 0;
     }
 
-    /// <returns>Null: PAM is not configured.</returns>
+    /// <returns>Null if PAM is not configured.</returns>
     internal static string? FindService() => Array.Find(
         [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],
         name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
@@ -65,7 +62,7 @@ public static unsafe class PamProgram
         return bytes;
     }
 
-    // To the state of a cron daemon under systemd. The runtime has raised the soft nofile limit, which breaks programs that use select().
+    // Matches the process state of a cron daemon under systemd. The runtime has raised the soft nofile limit, which breaks programs that use select().
     private static void ResetProcess()
     {
         const int setFlags = 2, closeOnExec = 1, noFile = 7, usualFiles = 1024, usualMask = 0b000_010_010, capabilitiesV3 = 0x20080522;
@@ -85,7 +82,7 @@ public static unsafe class PamProgram
         NativeFunction.OfLibC("capset").Call((nint)header, (nint)sets);
     }
 
-    // Under an address space limit neither stack nor C heap can grow, so both grow now. Untouched heap costs no memory.
+    // Grow the stack and C heap now, because an address space limit would prevent it later. Untouched heap costs no memory.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void ReserveMemory()
     {

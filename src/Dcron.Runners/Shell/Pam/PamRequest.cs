@@ -15,25 +15,24 @@ internal enum PamUse
     Required = 2,
 }
 
-/// <summary>Has a <see cref="Launch"/> started by <see cref="PamProgram"/>.</summary>
-/// <param name="Wrapper">Its command line.</param>
+/// <summary>A request to start a <see cref="Launch"/> through <see cref="PamProgram"/>.</summary>
+/// <param name="Wrapper">The wrapper's command line.</param>
 internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Account, PamUse Use)
 {
-    /// <summary>A <see cref="TextBlock"/> of variables that PAM's replace. Those of the launch replace both.</summary>
+    /// <summary>A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override both.</summary>
     public ReadOnlyMemory<byte> Inherited { get; init; }
 
-    /// <summary>For a user who cannot enter the working directory; empty: the command does not start then.</summary>
+    /// <summary>Used if the user cannot enter the working directory. If empty, the command fails to start instead.</summary>
     public string FallbackDirectory { get; init; } = "";
 
-    /// <param name="account">Null: the node's.</param>
-    /// <returns>Null: the command is started without the wrapper.</returns>
+    /// <param name="account">The job's account, or null for the node's.</param>
+    /// <returns>Null if the command starts without the wrapper.</returns>
     /// <exception cref="CannotStartException"/>
     public static PamRequest? Of(ShellWork work, Run run, Account? account, ImmutableArray<string> wrapper)
     {
         if (run.Cron is not null)
         {
-            // Even without PAM, since setpriv would get the user's variables and directory while it is still root.
-            // The wrapper also resets the limits that the runtime has raised.
+            // Use the wrapper even without PAM, because setpriv would get the user's variables and directory while still root. The wrapper also resets the limits that the runtime has raised.
             return account is not null && !wrapper.IsDefaultOrEmpty ? new(wrapper, account, work.Pam ? PamUse.IfInstalled : PamUse.Off) : null;
         }
 
@@ -43,10 +42,7 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
         return new(wrapper, account ?? CronEnvironment.NodeAccount(), PamUse.Required);
     }
 
-    /// <summary>
-    /// Four <see cref="TextBlock"/>s, each behind its length, which the wrapper passes to the C library as they are. An upgrade replaces the
-    /// wrapper under a running shim, so texts and blocks are only ever appended.
-    /// </summary>
+    /// <summary>Encodes four length-prefixed <see cref="TextBlock"/>s, which the wrapper passes unchanged to the C library. Only ever append strings and blocks, because an upgrade replaces the wrapper under a running shim.</summary>
     public byte[] Encode(Launch launch)
     {
         ReadOnlyMemory<byte>[] blocks =
@@ -67,16 +63,16 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
     }
 }
 
-/// <summary>What the wrapper reports: this kind, a value and the length of the data as 32-bit numbers, and then the data.</summary>
+/// <summary>The kind of a wrapper report. A report is this kind, a value and the data length as 32-bit integers, followed by the data.</summary>
 internal enum PamReport
 {
     /// <summary>The data is the name of the PAM service.</summary>
     Service = 1,
 
-    /// <summary>The value is the command's process ID, which is also that of its session.</summary>
+    /// <summary>The value is the command's process ID, which is also its session ID.</summary>
     Started = 2,
 
-    /// <summary>The value is its wait status, and the data its <see cref="Rusage"/>.</summary>
+    /// <summary>The value is the command's wait status, and the data is its <see cref="Rusage"/>.</summary>
     Ended = 3,
 
     // The data of a failure is the message of PAM or of the C library.

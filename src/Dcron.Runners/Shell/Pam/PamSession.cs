@@ -32,7 +32,7 @@ internal sealed unsafe class PamSession
     // Rules in access.conf and time.conf match this name.
     private readonly nint terminal = Marshal.StringToCoTaskMemUTF8("cron");
 
-    // Without a function, since nobody could answer a prompt.
+    // Has no callback, because prompts cannot be answered.
     private readonly nint conversation = (nint)NativeMemory.AllocZeroed(2, (nuint)sizeof(nint));
 
     private readonly nint* arguments, inherited, variables;
@@ -78,7 +78,7 @@ internal sealed unsafe class PamSession
         if (initgroups.Call(user, gid) != 0 && uid != 0) Fail(PamReport.UserFailed);
         if (service != 0) Open();
 
-        // A signal to all processes of the service must not keep the session from being closed.
+        // A signal to all of the service's processes must not prevent closing the session.
         for (var number = 1; number <= LibC.SigTerm; number++) signal.Call(number, Ignore);
         signal.Call(SigChld, DefaultAction);
         var child = fork.Call();
@@ -115,7 +115,7 @@ internal sealed unsafe class PamSession
     private void BecomeCommand()
     {
         for (var number = 1; number <= LastSignal; number++) signal.Call(number, DefaultAction);
-        // If the shim has died meanwhile, nobody would supervise the command.
+        // Exit if the shim has died, because the command would run unsupervised.
         if (!Report(PamReport.Started, setsid.Call(), 0, 0)) exit.Call(1);
         if (setgid.Call(gid) != 0 || setuid.Call(uid) != 0) Fail(PamReport.UserFailed);
         if (chdir.Call(directory) != 0)
@@ -176,7 +176,7 @@ internal sealed unsafe class PamSession
     [MethodImpl(Precompiled)]
     private void ReportText(PamReport kind, nint text) => Report(kind, 0, text, strlen.Call(text));
 
-    // In one write, so that a killed child leaves no partial report.
+    // Uses a single write, so that a killed child leaves no partial report.
     [MethodImpl(Precompiled)]
     private bool Report(PamReport kind, int value, nint data, int length)
     {

@@ -50,7 +50,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         }
     }
 
-    // No runtime thread may be at work when the wrapper forks, and the child must not share its code pages.
+    // No runtime thread may be running when the wrapper forks, and the child must not share its code pages.
     private static Dictionary<string, string> MakeEnvironment()
     {
         var variables = new Dictionary<string, string> { ["PATH"] = Programs.DefaultPath, [PamProgram.Marker] = "1" };
@@ -102,7 +102,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         }
         else
         {
-            // Without its wrapper, nobody could tell when it ends.
+            // Without the wrapper, the command's exit cannot be detected.
             command.Kill();
             command.ReportEnd(new ChildExit(null, LibC.SigKill), null);
         }
@@ -112,7 +112,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         process.Kill();
     }
 
-    /// <returns>Null: the wrapper has ended without that report.</returns>
+    /// <returns>Null if the wrapper exited without sending that report.</returns>
     private async Task<(int Value, byte[] Data)?> ReadUntilAsync(PamReport wanted)
     {
         try

@@ -1,10 +1,7 @@
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// When a shim ends a command that must not overlap, because its node has not returned. After the return grace the scheduler may start the
-/// job elsewhere, so the command has to be gone by then.
-/// </summary>
-/// <param name="Grace">In milliseconds, like all times here.</param>
+/// <summary>Deadlines for a shim to stop a non-overlapping command when its node has not returned. The command must be gone by the end of the return grace, because the scheduler may then start the job elsewhere.</summary>
+/// <param name="Grace">The return grace. All times here are in milliseconds.</param>
 internal readonly record struct Fence(long Grace)
 {
     public long TerminateAfter => Grace - Math.Min(10_000, Grace / 4);

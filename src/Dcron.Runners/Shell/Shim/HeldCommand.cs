@@ -8,7 +8,7 @@ using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>A command as its shim holds it, from the order to start until the node has settled its result. The shim's lock guards the reports.</summary>
+/// <summary>A command in its shim, from the start order until the node releases its result. The shim's lock guards the reports.</summary>
 internal sealed class HeldCommand
 {
     private readonly TimeProvider clock;
@@ -31,15 +31,15 @@ internal sealed class HeldCommand
 
     public ulong Key => description.Key;
 
-    /// <summary>False: nobody will ask for its result a second time.</summary>
+    /// <summary>False if no later node process will ask for the result.</summary>
     public bool IsAdoptable => description.Attempt.Length > 0;
 
     public AttemptStop Stop { get; } = new();
 
-    /// <summary>Null: it still runs.</summary>
+    /// <summary>Null while the command is running.</summary>
     public Ended? Result { get; set; }
 
-    /// <summary>Once it has ended: no process that it left behind can write to its output any more.</summary>
+    /// <summary>After the command has ended, completes when its leftover processes have closed the output.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
     public async Task<Ended> RunAsync(Start start, Func<string, Cgroups> cgroupsIn)
@@ -54,7 +54,7 @@ internal sealed class HeldCommand
         }
         catch (Exception fault)
         {
-            // One command's fault must not end the shim, and with it all others.
+            // One command's fault must not crash the shim and all its other commands.
             end = RunEnd.Failed($"the shim failed with {fault.GetType().Name}: {fault.Message}");
         }
 
@@ -69,7 +69,7 @@ internal sealed class HeldCommand
         return explained.ToProto(Key, at, usage);
     }
 
-    /// <summary>The result of a command that has ended, but could not be reported. Its output is left out, since that may be the cause.</summary>
+    /// <summary>Builds a result for a command whose report failed. The output is omitted, because it may be the cause.</summary>
     public Ended GiveUp(Exception fault)
     {
         isGivenUp = true;
@@ -83,7 +83,7 @@ internal sealed class HeldCommand
         if (clock.GetElapsedTime(startedAt) >= timeout) Stop.TimeOut();
     }
 
-    /// <param name="heardAt">When a node that the scheduler counts on last showed that it lives, by the boot clock.</param>
+    /// <param name="heardAt">Boot-clock time of the last heartbeat from a node that the scheduler considers alive.</param>
     public void EnforceFence(long heardAt, long now, string node)
     {
         var away = now - Math.Max(heardAt, orderedAt);
@@ -92,7 +92,7 @@ internal sealed class HeldCommand
         if (away >= fence?.KillAfter) Stop.Kill();
     }
 
-    /// <summary>Tells a node that has just attached everything.</summary>
+    /// <summary>Sends the command's full state to a node that has just attached.</summary>
     public void Introduce(ShimChannel node)
     {
         (hasReportedPid, reportedOutput) = (false, 0);
@@ -100,7 +100,7 @@ internal sealed class HeldCommand
         Report(node);
     }
 
-    /// <summary>Tells the node what is new. Most commands end before the first report, which then is the only one.</summary>
+    /// <summary>Sends the changes since the last report. Most commands end before their first report, so they send only one.</summary>
     public void Report(ShimChannel node)
     {
         if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Of(pid) is { } process)

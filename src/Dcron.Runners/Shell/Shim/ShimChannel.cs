@@ -14,7 +14,7 @@ internal sealed class ShimChannel
 {
     private const int BufferSize = 16 * 1024;
 
-    // The first four characters of any stray text make a larger number.
+    // The first four bytes of any stray text decode to a larger length.
     private const int MaxFrame = 500 * 1024 * 1024;
 
     private readonly object gate = new();
@@ -26,20 +26,20 @@ internal sealed class ShimChannel
     private ArrayBufferWriter<byte> pending = new();
     private bool isClosed;
 
-    /// <param name="closeOutput">Lets the other side read the end of the stream.</param>
+    /// <param name="closeOutput">Closes the output, so that the peer reads end of stream.</param>
     public ShimChannel(Stream input, Stream output, Action closeOutput)
     {
         (this.input, this.output, this.closeOutput) = (new BufferedStream(input, BufferSize), output, closeOutput);
         new Thread(Write) { IsBackground = true, Name = "shim writer" }.UnsafeStart();
     }
 
-    /// <summary>The other side is not keeping up.</summary>
+    /// <summary>Whether the peer is falling behind.</summary>
     public bool HasBacklog
     {
         get { lock (gate) return pending.WrittenCount > BufferSize; }
     }
 
-    /// <summary>After <see cref="Close"/>: everything was written, or the other side is gone.</summary>
+    /// <summary>Completes after <see cref="Close"/>, once everything is written or the peer is gone.</summary>
     public Task Flushed => flushed.Task;
 
     public static ShimChannel Over(Socket socket)
@@ -63,7 +63,7 @@ internal sealed class ShimChannel
         }
     }
 
-    /// <summary>Blocks until a frame has arrived. Null: the other side has closed the channel, died, or sent something else.</summary>
+    /// <summary>Blocks until a frame arrives. Returns null if the peer closed the channel, died or sent invalid data.</summary>
     public Frame? Receive()
     {
         try
@@ -82,7 +82,7 @@ internal sealed class ShimChannel
         }
     }
 
-    /// <summary>What was sent before is still delivered.</summary>
+    /// <summary>Frames that were already sent are still delivered.</summary>
     public void Close()
     {
         lock (gate)
@@ -113,7 +113,7 @@ internal sealed class ShimChannel
         }
     }
 
-    // One burst must not keep its memory for the life of the process.
+    // Drops an oversized buffer, so that one burst does not hold memory for the life of the process.
     private static ArrayBufferWriter<byte> Emptied(ArrayBufferWriter<byte> buffer)
     {
         buffer.ResetWrittenCount();

@@ -34,7 +34,7 @@ public sealed class ShimCommand
     /// <inheritdoc cref="RunEnd.Files"/>
     public IReadOnlyList<OutputFileResult>? Files => HasEnded ? ended.Task.Result.End.Files : null;
 
-    /// <summary>Null: the shim has not reported it yet.</summary>
+    /// <summary>Null until the shim reports the process.</summary>
     public ProcessIdentity? Process { get; private set; }
 
     internal ShimConnection Shim { get; }
@@ -43,7 +43,7 @@ public sealed class ShimCommand
 
     internal Action<int>? Began { get; init; }
 
-    /// <summary>Passes a stop on to the shim, and waits for the end. After the node has detached, that never comes.</summary>
+    /// <summary>Waits for the result and forwards stop requests to the shim. Never completes after the node has detached.</summary>
     public async Task<RunEnd> WaitAsync(Run run, CancellationToken stop)
     {
         using var stopping = stop.Register(() =>

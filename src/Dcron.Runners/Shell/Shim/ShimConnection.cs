@@ -6,17 +6,17 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>A node's connection to one shim, and the commands that run there. If the shim dies, this kills them, since nobody else could.</summary>
+/// <summary>A node's connection to one shim and its commands. If the shim dies, this kills the commands, which would otherwise run unsupervised.</summary>
 /// <param name="killShim">Kills the shim's process.</param>
 internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node, TimeProvider clock)
 {
-    /// <summary>Unanswered pings after which a shim is frozen. They are counted, not timed, since the whole machine may have been paused.</summary>
+    /// <summary>Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the whole machine may have been paused.</summary>
     public const int MaxUnanswered = 60;
 
     /// <summary>Unanswered pings after which new commands go to another shim.</summary>
     public const int MaxUnansweredBeforeStart = 3;
 
-    /// <summary>A shim that has sent something this recently gets an order without a ping, so a busy node pays no round trip.</summary>
+    /// <summary>A shim that has sent a frame this recently needs no ping before a start, which saves a busy node the round trip.</summary>
     private static readonly TimeSpan TrustedFor = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
@@ -33,12 +33,12 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public bool HasScope { get; init; }
 
-    /// <summary>A successor can attach to it, so it keeps each result until the node releases it.</summary>
+    /// <summary>Whether the node's next process can attach to the shim, which then keeps each result until the node releases it.</summary>
     public bool Listens { get; set; }
 
     public Incarnation Owner { get; private set; }
 
-    /// <summary>What the shim had when this node attached.</summary>
+    /// <summary>The commands that the shim had when this node attached.</summary>
     public IReadOnlyList<ShimCommand> Held => held;
 
     public bool IsDead
@@ -46,13 +46,13 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         get { lock (gate) return isDead; }
     }
 
-    /// <summary>A command that this node ordered is running, or a ping is unanswered. The shim must stay under watch.</summary>
+    /// <summary>Whether a command started by this node is running or a ping is unanswered, so that the shim must stay monitored.</summary>
     public bool IsBusy
     {
         get { lock (gate) return (lastKey > 0 && running.Count > 0) || answer is not null; }
     }
 
-    /// <summary>Null: the shim has ended, or did not respond in time.</summary>
+    /// <summary>Returns null if the shim has exited or did not respond in time.</summary>
     public async Task<Welcome?> OpenAsync(TimeSpan timeout)
     {
         new Thread(Read) { IsBackground = true, Name = "shim reader" }.UnsafeStart();
@@ -61,7 +61,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         return await welcomed.Task;
     }
 
-    /// <summary>False: the shim is frozen or dead, or the node has detached.</summary>
+    /// <summary>Returns false if the shim is frozen or dead, or the node has detached.</summary>
     public Task<bool> RespondsAsync(long stamp)
     {
         lock (gate)
@@ -76,7 +76,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         }
     }
 
-    /// <summary>Null: it was not ordered, because the shim has died or the node has detached.</summary>
+    /// <summary>Returns null, and starts nothing, if the shim has died or the node has detached.</summary>
     public ShimCommand? Start(Start start, Run run)
     {
         lock (gate)
@@ -91,7 +91,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public void Send(Frame frame) => channel.Send(frame);
 
-    /// <summary>To be called each second. The pings also tell the shim from when to count its fence.</summary>
+    /// <summary>Call this every second. Pings are also the heartbeat from which the shim measures its fence.</summary>
     public void Ping(long stamp)
     {
         int count;
@@ -106,7 +106,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         else channel.Send(new Frame { Ping = stamp });
     }
 
-    /// <summary>Leaves the commands to the shim. Completes when everything that was sent before has been written.</summary>
+    /// <summary>Leaves the commands to the shim. Completes when all pending frames have been written.</summary>
     public Task Detach()
     {
         lock (gate)
@@ -143,7 +143,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
         welcomed.TrySetResult(null);
         if (abandoned.Count == 0) return;
-        // It may only have sent something unreadable, and must start nothing more.
+        // The shim may still be alive if it only sent invalid data. It must not start anything else.
         killShim();
         Kill(abandoned);
     }

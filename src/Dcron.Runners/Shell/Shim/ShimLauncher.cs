@@ -4,11 +4,11 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>Starts a shim in a session of its own, and under systemd in a scope of its own if its commands are to outlive the service.</summary>
+/// <summary>Starts a shim in its own session. Under systemd it also gets its own scope if its commands must outlive the service.</summary>
 /// <param name="died">Called with the cause if a shim that has started ends abnormally.</param>
 internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn, Action<string> died)
 {
-    // The node's runtime settings favour throughput; a shim has little to compute, and several may live at once.
+    // The node's runtime settings favor throughput. A shim needs little CPU, and several may run at once.
     private static readonly Dictionary<string, string> SmallRuntime = new(StringComparer.Ordinal)
     {
         ["DOTNET_gcServer"] = "0",
@@ -18,7 +18,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         ["DOTNET_EnableDiagnostics"] = "0",
     };
 
-    /// <summary>After the start: why the shim's commands would not survive the node although they should; null: they would.</summary>
+    /// <summary>Set during the start if commands should survive a node restart but would not. Otherwise null.</summary>
     public string? Problem { get; private set; }
 
     private bool Listens => options is { Adopts: true, SocketFolder: not null };
@@ -49,7 +49,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     {
         var environment = new NodeEnvironment(Environment.GetEnvironmentVariables()).CopyAll();
         foreach (var (name, value) in SmallRuntime) environment[name] = value;
-        // What a monitoring agent prints would end up in the channel.
+        // A monitoring agent's output would corrupt the channel.
         environment.Remove("DOTNET_STARTUP_HOOKS");
         var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true, SamplesMemory = false };
         var process = ChildProcess.Start(launch);

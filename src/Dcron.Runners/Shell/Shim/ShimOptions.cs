@@ -7,13 +7,13 @@ namespace Dcron.Runners.Shell.Shim;
 /// <summary>How an executor starts its shim and finds those of its predecessors.</summary>
 /// <param name="Program">The command line that starts a shim.</param>
 /// <param name="Owner">The executor's incarnation.</param>
-/// <param name="SocketFolder">An absolute path; null: the node has no data folder.</param>
-/// <param name="Adopts">The node's next process is to adopt the commands that this one starts.</param>
+/// <param name="SocketFolder">An absolute path, or null if the node has no data directory.</param>
+/// <param name="Adopts">Whether the node's next process should adopt the commands that this one starts.</param>
 public sealed record ShimOptions(ImmutableArray<string> Program, string Node, Incarnation Owner, string? SocketFolder, bool Adopts)
 {
     /// <summary>How long a shim may take to start or to answer a successor.</summary>
     public TimeSpan AttachTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Takes the socket while <see cref="SocketFolder"/> is not writable; null: nothing does.</summary>
+    /// <summary>Optional location for the socket while <see cref="SocketFolder"/> is not writable.</summary>
     public FallbackFolder? Fallback { get; init; }
 }
