@@ -9,7 +9,7 @@ using Grpc.Net.Client;
 
 namespace Dcron.Connectors;
 
-/// <summary>Asks a server what a method takes, calls it with the job's JSON, and writes each answer as a line of JSON.</summary>
+/// <summary>Discovers a gRPC method by server reflection, calls it with the job's JSON, and writes each response as a JSON line.</summary>
 public sealed class GrpcConnector : IConnector
 {
     public string Kind => ConnectorKind.Grpc;
@@ -20,7 +20,7 @@ public sealed class GrpcConnector : IConnector
         if (ConnectorRules.WrongJson(body) is { } wrong) throw new ConnectorException($"not sent: work.body {wrong}");
         var requests = ConnectorRules.Requests(body);
 
-        // A redirect would lead past dcron.executor.allow.urls.
+        // A redirect would bypass dcron.executor.allow.urls.
         using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = Connections.Patience };
         handler.SslOptions.RemoteCertificateValidationCallback = Connections.Trust(work);
         using var channel = GrpcChannel.ForAddress(url.GetLeftPart(UriPartial.Authority), new GrpcChannelOptions { HttpHandler = handler });

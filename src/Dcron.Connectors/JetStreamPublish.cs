@@ -11,7 +11,7 @@ internal static class JetStreamPublish
 {
     public const string IdHeader = "Nats-Msg-Id";
 
-    /// <summary>The same for every attempt of an execution. Null: the job sets its own.</summary>
+    /// <summary>A deduplication ID that is the same for every attempt of an execution. Null if the job sets its own.</summary>
     public static string? MessageId(ConnectorWork work)
     {
         if (Header(IdHeader) is not null) return null;
@@ -23,7 +23,7 @@ internal static class JetStreamPublish
     }
 
     /// <returns>A line for the output.</returns>
-    /// <exception cref="ConnectorException">No stream is known to have the message.</exception>
+    /// <exception cref="ConnectorException">No stream acknowledged the message.</exception>
     public static async Task<string> AcknowledgedAsync(INatsSub<byte[]> replies, string subject, int bytes, CancellationToken stop)
     {
         NatsMsg<byte[]> reply;

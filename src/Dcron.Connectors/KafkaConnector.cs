@@ -4,7 +4,7 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Connectors;
 
-/// <summary>Produces one record, and waits until all replicas in sync have it.</summary>
+/// <summary>Produces one record, and waits until all in-sync replicas have it.</summary>
 public sealed class KafkaConnector : IConnector
 {
     public string Kind => ConnectorKind.Kafka;
@@ -15,14 +15,14 @@ public sealed class KafkaConnector : IConnector
         var message = new Message<byte[]?, byte[]> { Key = key, Value = work.Body(), Headers = [] };
         foreach (var (name, value) in work.Headers()) message.Headers.Add(name, Encoding.UTF8.GetBytes(value));
 
-        // The library calls back on a thread for which Dispose waits.
+        // Continue asynchronously, because Dispose waits for the library's callback thread.
         var delivered = new TaskCompletionSource<TopicPartitionOffset>(TaskCreationOptions.RunContinuationsAsynchronously);
         string? trouble = null;
         using var producer = new ProducerBuilder<byte[]?, byte[]>(ConfigOf(work))
             .SetLogHandler((_, _) => { })
             .SetErrorHandler((_, error) =>
             {
-                // One broker's trouble is no failure, since another may serve. That of a password is the same with all.
+                // One broker's error is not fatal, because another may accept the record. Authentication would fail on all of them.
                 if (error.IsFatal || error.Code == ErrorCode.Local_Authentication) Fail(error.Reason);
                 else if (error.Code != ErrorCode.Local_AllBrokersDown) writeLine(trouble = error.Reason);
             })
@@ -48,7 +48,7 @@ public sealed class KafkaConnector : IConnector
             BootstrapServers = string.Join(',', servers.Select(server => $"{server.Host}:{server.Port}")),
             ClientId = Connections.ClientName,
             Acks = Acks.All,
-            // What the library sends again is written once.
+            // Prevents duplicates from the library's own retries.
             EnableIdempotence = true,
             LingerMs = 0,
             MessageTimeoutMs = (int)Connections.Patience.TotalMilliseconds,

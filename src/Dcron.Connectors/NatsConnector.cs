@@ -4,10 +4,7 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors;
 
-/// <summary>
-/// Publishes one message. NATS confirms none, but answers in order: the PONG to a PING behind it, on the same connection and with no error before,
-/// says that the server has taken it. With <c>jetstream</c> it also waits for the acknowledgement of a stream.
-/// </summary>
+/// <summary>Publishes one message. Core NATS has no acknowledgements, but responds in order: a PONG on the same connection, with no preceding error, shows that the server accepted the message. With <c>jetstream</c>, it also waits for the stream's acknowledgement.</summary>
 public sealed class NatsConnector : IConnector
 {
     public string Kind => ConnectorKind.Nats;
@@ -17,7 +14,7 @@ public sealed class NatsConnector : IConnector
         var (subject, body, errors) = (work.Text("subject")!, work.Body(), new Errors());
         var connection = new NatsConnection(NatsOptions.Of(work) with { LoggerFactory = errors });
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        // The library would go on over a new connection, also to servers that the job does not name, and a PONG from there says nothing.
+        // Prevent reconnects: the library could use a server that the job does not list, and a PONG on a new connection proves nothing.
         connection.OnConnectingAsync = server =>
         {
             if (connection.ConnectionState != NatsConnectionState.Reconnecting) return new(server);
@@ -41,7 +38,7 @@ public sealed class NatsConnector : IConnector
         }
         finally
         {
-            // Connecting cannot be called off, and publishes nothing: it is left to its own time limit.
+            // Connecting cannot be cancelled. It publishes nothing, so it is left to time out in the background.
             var closing = CloseAsync(connection, connecting);
             if (connecting.IsCompleted) await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -60,7 +57,7 @@ public sealed class NatsConnector : IConnector
             if (JetStreamPublish.MessageId(work) is { } id) headers?[JetStreamPublish.IdHeader] = id;
             var inbox = connection.NewInbox();
             var replies = await connection.SubscribeCoreAsync<byte[]>(inbox, cancellationToken: stop);
-            // A user who may not subscribe would get the message stored and never hear of it.
+            // Check the subscribe permission first. Without it, the message would be stored but never acknowledged.
             await FlushAsync();
             await connection.PublishAsync(subject, body, headers, replyTo: inbox, cancellationToken: stop);
             await FlushAsync();
@@ -82,7 +79,7 @@ public sealed class NatsConnector : IConnector
         await connection.DisposeAsync();
     }
 
-    // The library's event for a server's error comes on another thread, perhaps after the PONG. Its log is written by the reader, in order.
+    // Captures server errors from the library's log, which the reader writes in order. Its error event could arrive after the PONG.
     private sealed class Errors : ILoggerFactory, ILogger
     {
         public string? OfServer { get; private set; }

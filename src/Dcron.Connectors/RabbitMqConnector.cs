@@ -16,7 +16,7 @@ public sealed class RabbitMqConnector : IConnector
         var (exchange, key, body) = (work.Text("exchange") ?? "", work.Text("routingKey")!, work.Body());
         var route = exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
         var (factory, sockets) = (FactoryOf(work), new List<ITcpClient>());
-        // The library does not hang up on a broker that has fallen silent, so the sockets are kept here.
+        // Track the sockets to close them here, because the library does not disconnect from an unresponsive broker.
         factory.SocketFactory = family =>
         {
             sockets.Add(ConnectionFactoryBase.DefaultSocketFactory(family));
@@ -51,7 +51,7 @@ public sealed class RabbitMqConnector : IConnector
         }
         finally
         {
-            // A close that goes wrong must not make a failure, and then a second message, of what was confirmed.
+            // Ignore close errors, or a confirmed message would count as failed and be sent again.
             if (connection is not null)
                 await CloseAsync(connection).WaitAsync(Farewell, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             sockets.ForEach(socket => socket.Dispose());

@@ -10,10 +10,7 @@ using FieldType = Google.Protobuf.Reflection.FieldType;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>
-/// Encodes Protobuf's JSON form by a description alone, which Google.Protobuf does only for types with generated code. A mistake is told by its
-/// path and without its value, since those who read a reason may not read the body.
-/// </summary>
+/// <summary>Encodes Protobuf JSON using only a descriptor, which Google.Protobuf supports only for generated types. Errors give the path but not the value, because users who can read a failure reason may not be allowed to read the body.</summary>
 internal sealed class JsonToProtobuf(TypeRegistry types)
 {
     /// <exception cref="ConnectorException"/>
@@ -26,7 +23,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         return type.FullName == WellKnown.AnyName ? EncodeAny(json, path) : EncodeFields(type, json.EnumerateObject(), path);
     }
 
-    /// <summary>Of either alphabet, with or without padding; null: it is none.</summary>
+    /// <summary>Accepts the standard and URL-safe alphabets, with or without padding. Null if the text is invalid.</summary>
     public static byte[]? FromBase64(string text)
     {
         var padded = text.Replace('-', '+').Replace('_', '/').PadRight((text.Length + 3) / 4 * 4, '=');
@@ -87,7 +84,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         }
     }
 
-    // Never packed: every parser has to take both forms.
+    // Never packed, because every parser must accept both encodings.
     private void WriteList(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         if (json.ValueKind != JsonValueKind.Array) throw Wrong(path, "must be an array");
@@ -96,7 +93,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
 
     private void Write(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
-        // Numbers may stand in quotes.
+        // Numbers may be quoted.
         var (text, isText) = (json.ToString(), json.ValueKind == JsonValueKind.String);
         output.WriteTag(field.FieldNumber, ProtobufToJson.WireTypeOf(field));
         switch (field.FieldType)
@@ -123,7 +120,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         }
     }
 
-    // A group of proto2, or a delimited field of editions: an end tag takes the place of the length.
+    // Writes a proto2 group or an editions delimited field, which has an end tag instead of a length.
     private static void WriteGroup(CodedOutputStream output, FieldDescriptor field, byte[] content)
     {
         // The only public way to write bytes without a length.
@@ -141,7 +138,7 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
         where T : struct, IBinaryInteger<T>, IMinMaxValue<T> =>
         T.TryParse(text, NumberStyles.Float, null, out var number) ? number : throw Wrong(path, $"must be a whole number from {T.MinValue} to {T.MaxValue}");
 
-    // What is too large is parsed as infinite.
+    // An out-of-range value parses as infinity, so infinity is accepted only if spelled out.
     private static T Real<T>(string text, string path)
         where T : struct, IFloatingPoint<T>, IMinMaxValue<T> =>
         T.TryParse(text, NumberStyles.Float, null, out var number) && (T.IsFinite(number) || text is "NaN" or "Infinity" or "-Infinity")

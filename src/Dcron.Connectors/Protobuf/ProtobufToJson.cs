@@ -8,7 +8,7 @@ using static Google.Protobuf.WireFormat;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>Shows an answer in Protobuf's JSON form, by its description alone.</summary>
+/// <summary>Formats a response as Protobuf JSON, using only its descriptor.</summary>
 internal sealed class ProtobufToJson(TypeRegistry types)
 {
     private const int MaxDepth = 30;
@@ -24,7 +24,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
         _ => WireType.Varint,
     };
 
-    /// <summary>An answer that cannot be shown is no failure: the server has done the work, and its status says how.</summary>
+    /// <summary>An undecodable response does not fail the attempt: the server has done the work, and its status decides the outcome.</summary>
     public string Format(MessageDescriptor type, byte[] bytes)
     {
         try
@@ -89,7 +89,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
         else if (field.IsRepeated) (json[field.JsonName] ??= new JsonArray()).AsArray().Add(value);
         else json[field.JsonName] = value;
 
-        // An entry may leave out what has its default, and zeros are the default of every type.
+        // A map entry may omit a default key or value. Zero bytes decode to the default of every type.
         JsonNode? PartOfEntry(int number)
         {
             var part = field.MessageType.Fields[number];

@@ -2,12 +2,12 @@ using Grpc.Core;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>Calls methods with bytes. On the wire every gRPC call is a stream in both directions, so one way serves for all four shapes.</summary>
+/// <summary>Calls gRPC methods with raw bytes. On the wire every call is a bidirectional stream, so this covers all four method types.</summary>
 internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
 {
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(bytes => bytes, bytes => bytes);
 
-    /// <returns>The status that the server gave. One that the library makes up for a broken connection is thrown, so no job can expect it.</returns>
+    /// <returns>The server's status. A status that the library generates for a broken connection is thrown instead, so it cannot match a job's expected status.</returns>
     public async Task<Status> CallAsync(string service, string method, IReadOnlyList<byte[]> requests, Action<byte[]> answered)
     {
         using var call = invoker.AsyncDuplexStreamingCall(new Method<byte[], byte[]>(MethodType.DuplexStreaming, service, method, Bytes, Bytes), null, options);
@@ -32,7 +32,7 @@ internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
         }
         catch (Exception fault) when (fault is RpcException or InvalidOperationException or OperationCanceledException or IOException)
         {
-            // The call has ended before all was written; the reader learns how.
+            // The call ended before all requests were written. The response reader reports why.
         }
     }
 }

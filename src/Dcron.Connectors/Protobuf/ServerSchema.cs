@@ -6,19 +6,19 @@ using Grpc.Reflection.V1Alpha;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>Fetches the description of a method by server reflection.</summary>
+/// <summary>Fetches a method's descriptor by server reflection.</summary>
 internal sealed class ServerSchema(RawCalls calls)
 {
     private const int MaxFiles = 1000;
 
-    // Both have the same messages. The older goes first, since that is what proxies and guards let through for Dkron.
+    // Both versions use the same messages. v1alpha is tried first, because proxies and access rules set up for Dkron allow it.
     private readonly Queue<string> versions = new(["v1alpha", "v1"]);
     private readonly Dictionary<string, FileDescriptorProto> received = [];
     private readonly HashSet<string> visited = [];
     private readonly List<ByteString> importsFirst = [];
     private readonly List<string> missing = [];
 
-    /// <param name="others">Types that the request holds in an Any, which the service's file need not import.</param>
+    /// <param name="others">The types of the request's Any values, which the service's file need not import.</param>
     public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(string service, string method, IEnumerable<string> others)
     {
         foreach (var symbol in others.Prepend(service).Distinct()) await AskAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
@@ -66,7 +66,7 @@ internal sealed class ServerSchema(RawCalls calls)
         if (!received.ContainsKey(name)) await AskAsync(new ServerReflectionRequest { FileByFilename = name });
         if (!received.TryGetValue(name, out var file))
         {
-            // Servers often lack imports that only define options. An empty file stands in, and Build fails if a type from it is needed.
+            // Servers often omit imports that only define options. Use an empty file: building fails if one of its types is needed.
             missing.Add(name);
             file = new FileDescriptorProto { Name = name };
         }

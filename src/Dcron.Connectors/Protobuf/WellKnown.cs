@@ -4,7 +4,7 @@ using Google.Protobuf.WellKnownTypes;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>The types that have a JSON form of their own. The library has their code, and converts them itself.</summary>
+/// <summary>Protobuf's well-known types, which have special JSON forms that the library converts itself.</summary>
 internal static class WellKnown
 {
     public const string AnyName = "google.protobuf.Any", TypeMember = "@type";
@@ -14,13 +14,13 @@ internal static class WellKnown
 
     private static readonly TypeRegistry Types = TypeRegistry.FromFiles(Files);
 
-    /// <summary>The library's own description; null: it is none of them.</summary>
+    /// <summary>The library's descriptor for the type, or null if it is not a well-known type.</summary>
     public static MessageDescriptor? Find(MessageDescriptor type) => Types.Find(type.FullName);
 
-    /// <summary>In an Any it stands under <c>value</c>, and not with its fields beside the type's name.</summary>
+    /// <summary>True if an Any holds this type under <c>value</c>, rather than as fields next to <c>@type</c>.</summary>
     public static bool IsWrapped(MessageDescriptor type) => type.FullName == AnyName || Find(type) is not null;
 
-    /// <summary>Such as Int64Value: its JSON is that of its only field.</summary>
+    /// <summary>True for wrappers such as Int64Value, whose JSON is that of their only field.</summary>
     public static bool IsScalarWrapper(MessageDescriptor known) => known.File == StringValue.Descriptor.File;
 
     public static bool IsNullValue(FieldDescriptor field) => field.FieldType == FieldType.Enum && field.EnumType.FullName == "google.protobuf.NullValue";

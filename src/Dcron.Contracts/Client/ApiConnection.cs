@@ -8,7 +8,7 @@ namespace Dcron.Contracts.Client;
 /// <summary>The HTTP transport below <see cref="DcronApiClient"/>. Every call ends in a response or in a <see cref="DcronApiException"/>.</summary>
 public sealed class ApiConnection : IDisposable
 {
-    /// <summary>Requests at a time when there are many; more than this only makes them wait on the server.</summary>
+    /// <summary>The number of concurrent requests for bulk work. More would only queue on the server.</summary>
     public const int Parallelism = 32;
 
     /// <summary>The request header that carries <see cref="ChangeKey"/>.</summary>
@@ -22,8 +22,8 @@ public sealed class ApiConnection : IDisposable
     private readonly Func<DcronApiException, Exception>? translate;
 
     /// <param name="endpoints">Addresses of one cluster, in the order in which they are tried.</param>
-    /// <param name="timeout">Of each request, except those that the server answers only when long work is done.</param>
-    /// <param name="translate">Makes the exception that is thrown in place of a <see cref="DcronApiException"/>.</param>
+    /// <param name="timeout">The timeout of each request, except for long-running operations.</param>
+    /// <param name="translate">Maps a <see cref="DcronApiException"/> to the exception that is thrown instead.</param>
     public ApiConnection(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout, Func<DcronApiException, Exception>? translate = null)
     {
         if (endpoints.Count == 0) throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
@@ -32,7 +32,7 @@ public sealed class ApiConnection : IDisposable
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
     }
 
-    /// <summary>Requests of one caller with the same key are recorded as one change, and undone together. Null: each request is a change.</summary>
+    /// <summary>A caller's requests with the same key are recorded and undone as one change. If null, each request is a separate change.</summary>
     public string? ChangeKey
     {
         get;
@@ -43,13 +43,13 @@ public sealed class ApiConnection : IDisposable
         }
     }
 
-    /// <summary>The address that it talks to, for messages.</summary>
+    /// <summary>The current address, for messages.</summary>
     public string Endpoint => endpoints.Current.Shown;
 
     /// <summary>Sends any request whose response is JSON.</summary>
-    /// <param name="path">Below the endpoint, such as <c>api/jobs/backup</c>, escaped.</param>
+    /// <param name="path">The escaped path relative to the endpoint, such as <c>api/jobs/backup</c>.</param>
     /// <param name="header">Sent unless its value is null.</param>
-    /// <param name="untimed">Wait for as long as the connection holds.</param>
+    /// <param name="untimed">Disables the timeout for this request.</param>
     public async Task<Response<T>> SendAsync<T>(
         HttpMethod method, string path, HttpContent? body, CancellationToken cancel, (string Name, string? Value) header = default, bool untimed = false)
         where T : class
@@ -61,7 +61,7 @@ public sealed class ApiConnection : IDisposable
         return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString(), IsStale = response.Headers.Contains("X-Dcron-Stale-Seconds") };
     }
 
-    /// <summary>Posts to Dkron's API, whose refusals are plain text.</summary>
+    /// <summary>Posts to the Dkron API, whose errors are plain text.</summary>
     public async Task<PlainAnswer> PostPlainAsync(string path, string body, CancellationToken cancel)
     {
         using var response = await CallAsync(Request(HttpMethod.Post, path, RequestBody.Json(body)), cancel);
@@ -73,7 +73,7 @@ public sealed class ApiConnection : IDisposable
 
     public void Dispose() => http.Dispose();
 
-    /// <summary>The health of the node, which it answers with an error's status where something is wrong.</summary>
+    /// <summary>Gets the node's health report, which an unhealthy node returns with an error status.</summary>
     internal async Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel)
     {
         using var response = await CallAsync(Request(HttpMethod.Get, "health/ready", null), cancel);
@@ -82,9 +82,9 @@ public sealed class ApiConnection : IDisposable
             : throw Unavailable("returned an unexpected response; it does not seem to be a Dcron node.");
     }
 
-    /// <summary>The items of a list, page after page.</summary>
-    /// <param name="limit">Stop after this many; null: all of them.</param>
-    /// <param name="wanted">Items that are not are left out, and not counted.</param>
+    /// <summary>Enumerates the items of a paged list.</summary>
+    /// <param name="limit">The maximum number of items, or null for all.</param>
+    /// <param name="wanted">A filter. Rejected items do not count towards the limit.</param>
     internal async IAsyncEnumerable<Response<T>> ListAsync<T>(
         string path, int? limit, [EnumeratorCancellation] CancellationToken cancel, Func<T, bool>? wanted = null)
         where T : class
@@ -107,7 +107,7 @@ public sealed class ApiConnection : IDisposable
         }
     }
 
-    /// <summary>The items of one page, or of a list that comes whole.</summary>
+    /// <summary>The items of one page, or of an unpaged list.</summary>
     internal IReadOnlyList<Response<T>> ItemsOf<T>(Response<T> page)
         where T : class
     {
@@ -117,7 +117,7 @@ public sealed class ApiConnection : IDisposable
         return items;
     }
 
-    /// <summary>A response that has begun and goes on; the caller reads and disposes it.</summary>
+    /// <summary>Opens a streaming response. The caller reads and disposes it.</summary>
     internal async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancel)
     {
         var response = await CallAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
@@ -127,8 +127,8 @@ public sealed class ApiConnection : IDisposable
 
     /// <summary>The lines of a response, as they arrive.</summary>
     /// <param name="incomplete">The message for a connection that breaks before the end.</param>
-    /// <param name="body">To post; null: the request is a GET.</param>
-    /// <param name="onNote">Gets the server's warnings, before the first line.</param>
+    /// <param name="body">The body to post, or null for a GET request.</param>
+    /// <param name="onNote">Receives the server's warnings before the first line.</param>
     internal async IAsyncEnumerable<string> LinesAsync(
         string path, string incomplete, [EnumeratorCancellation] CancellationToken cancel, HttpContent? body = null, Action<string>? onNote = null)
     {
@@ -201,7 +201,7 @@ public sealed class ApiConnection : IDisposable
         }
     }
 
-    // An error may come from a proxy in any shape, so it is read member by member and not as a record.
+    // A proxy may return an error of any shape, so it is parsed member by member rather than deserialized.
     private Exception Refusal(int status, byte[] body)
     {
         if (status < 400) return Unavailable($"returned a redirect ({status}); it does not seem to be a Dcron node.");
@@ -225,7 +225,7 @@ public sealed class ApiConnection : IDisposable
 
     internal Exception Translated(DcronApiException error) => translate?.Invoke(error) ?? error;
 
-    // Nothing was refused: there is nobody just now who could do it, behind a proxy or not.
+    // These statuses mean that no scheduler or backend is available, not that the request was rejected.
     private static bool IsAway(int status) => status is 502 or 503 or 504;
 
     private static JsonElement? Parse(byte[] bytes)

@@ -6,12 +6,12 @@ using System.Text;
 namespace Dcron.Contracts.Client;
 
 /// <summary>One address of a cluster, and the credentials for it.</summary>
-/// <param name="Address">With name and password where a proxy before the node asks for them.</param>
-/// <param name="Token">For the node, or a proxy before it; null: none.</param>
-/// <param name="Trust">Null: the certificate authorities of the machine alone.</param>
+/// <param name="Address">May include a user name and password for a reverse proxy.</param>
+/// <param name="Token">An optional bearer token for the node or its reverse proxy.</param>
+/// <param name="Trust">If null, only the system's certificate authorities are trusted.</param>
 public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust? Trust = null)
 {
-    /// <summary>Without the password, which no message may show.</summary>
+    /// <summary>The address without the password, for messages.</summary>
     internal string Shown => Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
 
     internal AuthenticationHeaderValue? Authorization =>
@@ -26,7 +26,7 @@ public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust
 /// <summary>Validates a server's certificate before anything is sent to it.</summary>
 public interface IServerTrust
 {
-    /// <summary>Why the last certificate was rejected, and what to do; null: it was accepted.</summary>
+    /// <summary>Why the last certificate was rejected, with a remedy. Null if it was accepted.</summary>
     string? Refusal { get; }
 
     bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors);

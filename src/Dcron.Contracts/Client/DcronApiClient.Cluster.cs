@@ -51,7 +51,7 @@ public sealed partial class DcronApiClient
     public Task<Response<NodeUndrainedResponse>> UndrainNodeAsync(string name, CancellationToken cancel = default) =>
         PostAsync<NodeUndrainedResponse>(PathOf("nodes", name) + "/undrain", null, cancel);
 
-    /// <summary>Lets one machine join with the comma-separated <paramref name="roles"/>, within the duration <paramref name="lifetime"/>.</summary>
+    /// <summary>Creates a single-use invitation for the comma-separated <paramref name="roles"/>, valid for the duration <paramref name="lifetime"/>.</summary>
     public Task<Response<InvitationResponse>> InviteNodeAsync(string? roles, string? lifetime, CancellationToken cancel = default) =>
         PostAsync<InvitationResponse>("api/invitations", RequestBody.Of(("roles", roles), ("for", lifetime)), cancel);
 
@@ -67,7 +67,7 @@ public sealed partial class DcronApiClient
     public Task<Response<ListResponse<OpsPaletteResponse>>> GetOpsPalettesAsync(CancellationToken cancel = default) =>
         GetAsync<ListResponse<OpsPaletteResponse>>("api/ops", cancel);
 
-    /// <summary>Runs an operator's command, and yields the lines of its answer as they come.</summary>
+    /// <summary>Runs an operator command and streams its output lines.</summary>
     public IAsyncEnumerable<string> RunOpsAsync(string line, CancellationToken cancel = default) =>
         connection.LinesAsync("api/ops", "The connection was lost before the response was complete.", cancel, RequestBody.Of(("line", line)));
 

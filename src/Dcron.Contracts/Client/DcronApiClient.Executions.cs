@@ -2,10 +2,10 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;
 
-// Executions, backfills, and what became of due times.
+// Executions, backfills and run reports.
 public sealed partial class DcronApiClient
 {
-    /// <summary>Executions of all jobs, without output: first those that are open, then the others, each with the newest due time first.</summary>
+    /// <summary>Lists the executions of all jobs, without output: unfinished ones first, then finished ones, each by newest due time.</summary>
     public IAsyncEnumerable<Response<ExecutionResponse>> ListExecutionsAsync(ExecutionFilter? filter = null, int? limit = null,
         CancellationToken cancel = default)
     {
@@ -14,7 +14,7 @@ public sealed partial class DcronApiClient
         return connection.ListAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
     }
 
-    /// <summary>The job's executions, the newest due time first. Only those that are <paramref name="wanted"/> count for the limit.</summary>
+    /// <summary>Lists a job's executions by newest due time. Only those that match <paramref name="wanted"/> count towards the limit.</summary>
     public IAsyncEnumerable<Response<ExecutionResponse>> ListJobExecutionsAsync(
         string name, int? limit = null, Func<ExecutionResponse, bool>? wanted = null, CancellationToken cancel = default) =>
         connection.ListAsync(PathOf("jobs", name) + "/executions", limit, cancel, wanted);
@@ -53,7 +53,7 @@ public sealed partial class DcronApiClient
     public Task<Response<QueueResponse>> GetQueueAsync(int limit, CancellationToken cancel = default) =>
         GetAsync<QueueResponse>($"api/queue?limit={limit}", cancel);
 
-    /// <summary>Why the job ran or did not: at one instant, or at the due times of a range.</summary>
+    /// <summary>Explains why a job did or did not run, at one instant or at the due times of a range.</summary>
     public Task<Response<WhyResponse>> ExplainJobAsync(string name, string? at = null, string? from = null, string? to = null,
         CancellationToken cancel = default) =>
         GetAsync<WhyResponse>(PathOf("jobs", name) + "/why" + Query.Of(("at", at), ("from", from), ("to", to)), cancel);
@@ -74,14 +74,14 @@ public sealed partial class DcronApiClient
     public Task<Response<NightResponse>> GetNightAsync(NightFilter filter, CancellationToken cancel = default) =>
         GetAsync<NightResponse>(PathOf(filter, format: null), cancel);
 
-    /// <summary>The same report, for people.</summary>
+    /// <summary>The run report as human-readable text.</summary>
     public async Task<string> GetNightTextAsync(NightFilter filter, CancellationToken cancel = default)
     {
         using var response = await connection.OpenAsync(ApiConnection.Request(HttpMethod.Get, PathOf(filter, "text"), null), cancel);
         return await response.Content.ReadAsStringAsync(cancel);
     }
 
-    /// <summary>Runs the due times of a <see cref="NightGroupResponse.Rerun"/> again, and then what was skipped after them.</summary>
+    /// <summary>Reruns the due times of a <see cref="NightGroupResponse.Rerun"/>, then their skipped dependent jobs.</summary>
     public Task<Response<ListResponse<RerunResponse>>> RerunAsync(IEnumerable<string> dueTimes, string? by = null, CancellationToken cancel = default) =>
         PostAsync<ListResponse<RerunResponse>>("api/night:rerun", RequestBody.Of(("dueTimes", dueTimes), ("by", by)), cancel);
 

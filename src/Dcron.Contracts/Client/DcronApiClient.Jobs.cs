@@ -2,10 +2,10 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;
 
-// Jobs, their calendars, and changes of many at once.
+// Jobs, calendars and bulk changes.
 public sealed partial class DcronApiClient
 {
-    /// <summary>The jobs that match, of all pages.</summary>
+    /// <summary>Lists the matching jobs, fetching pages as needed.</summary>
     public IAsyncEnumerable<Response<JobResponse>> ListJobsAsync(JobFilter? filter = null, int? limit = null, CancellationToken cancel = default) =>
         connection.ListAsync<JobResponse>(PathOf(filter, limit: null), limit, cancel);
 
@@ -20,13 +20,13 @@ public sealed partial class DcronApiClient
 
     public Task<Response<JobResponse>> GetJobAsync(string name, CancellationToken cancel = default) => GetAsync<JobResponse>(PathOf("jobs", name), cancel);
 
-    /// <summary>Creates the job, or replaces its definition as a whole.</summary>
+    /// <summary>Creates the job, or replaces its entire definition.</summary>
     /// <param name="document">The job document, as JSON.</param>
     /// <param name="ifMatch">The <see cref="Response{T}.ETag"/> of an earlier response: the request is refused if the job has changed since.</param>
     public Task<Response<JobResponse>> PutJobAsync(string name, string document, string? ifMatch = null, CancellationToken cancel = default) =>
         connection.SendAsync<JobResponse>(HttpMethod.Put, PathOf("jobs", name), RequestBody.Json(document), cancel, ("If-Match", ifMatch));
 
-    /// <summary>Moves the job to the trash. What is running goes on.</summary>
+    /// <summary>Moves the job to the trash. Running executions continue.</summary>
     public Task<Response<JobDeletedResponse>> DeleteJobAsync(string name, CancellationToken cancel = default) =>
         DeleteAsync<JobDeletedResponse>(PathOf("jobs", name), cancel);
 
@@ -34,14 +34,14 @@ public sealed partial class DcronApiClient
     public Task<Response<JobDeletedResponse>> DeleteJobIfMatchAsync(string name, string ifMatch, CancellationToken cancel = default) =>
         connection.SendAsync<JobDeletedResponse>(HttpMethod.Delete, PathOf("jobs", name), null, cancel, ("If-Match", ifMatch));
 
-    /// <summary>Starts a manual run, and does not wait for its end.</summary>
+    /// <summary>Starts a manual run without waiting for it to finish.</summary>
     public Task<Response<RunStartedResponse>> RunJobAsync(string name, RunRequest? run = null, CancellationToken cancel = default)
     {
         run ??= new();
         var body = RequestBody.Of(
             ("environment", run.Environment), ("inputs", run.Inputs), ("arguments", run.Arguments), ("force", run.Force ? true : null),
             ("inPlaceOf", run.InPlaceOf), ("by", run.By));
-        // HttpClient would report it as a failed connection, which callers retry.
+        // HttpClient would report an invalid header as a connection failure, which callers retry.
         if (run.IdempotencyKey is { } key && key.Any(c => c is < ' ' or > '~'))
             throw connection.Translated(new(ApiError.Refused, "The idempotency key must consist of printable ASCII characters."));
         return connection.SendAsync<RunStartedResponse>(HttpMethod.Post, PathOf("jobs", name) + "/run", body, cancel, ("Idempotency-Key", run.IdempotencyKey));
@@ -53,7 +53,7 @@ public sealed partial class DcronApiClient
     public Task<Response<JobResponse>> ResumeJobAsync(string name, CancellationToken cancel = default) =>
         PostAsync<JobResponse>(PathOf("jobs", name) + "/resume", null, cancel);
 
-    /// <summary>Pauses every job with the <paramref name="label"/> (<c>name=value</c>), also those that get it later.</summary>
+    /// <summary>Pauses every job with the <paramref name="label"/> (<c>name=value</c>), including jobs that get it later.</summary>
     public Task<Response<PauseResponse>> PauseLabelAsync(string label, PauseRequest? pause = null, CancellationToken cancel = default) =>
         PostAsync<PauseResponse>("api/pauses", BodyOf(pause, label), cancel);
 
@@ -78,7 +78,7 @@ public sealed partial class DcronApiClient
             "api/schedule/preview" + Query.Of(("schedule", schedule), ("timezone", timezone), ("count", count?.ToString()), ("from", from), ("name", name)),
             cancel);
 
-    /// <summary>Puts many jobs. The <paramref name="documents"/> are a JSON array or <c>application/x-ndjson</c>.</summary>
+    /// <summary>Creates or replaces jobs in bulk. The <paramref name="documents"/> are a JSON array or <c>application/x-ndjson</c>.</summary>
     public Task<Response<AppliedResponse>> ApplyJobsAsync(
         HttpContent documents, string? owner = null, bool prune = false, bool dryRun = false, bool paused = false, CancellationToken cancel = default) =>
         PostLongAsync<AppliedResponse>(
@@ -86,14 +86,14 @@ public sealed partial class DcronApiClient
             documents,
             cancel);
 
-    /// <summary>One JSON document a line. <paramref name="onNote"/> gets the server's warnings.</summary>
+    /// <summary>Streams one JSON document per line. <paramref name="onNote"/> receives the server's warnings.</summary>
     public IAsyncEnumerable<string> ExportJobsAsync(string? owner = null, bool full = false, Action<string>? onNote = null,
         CancellationToken cancel = default) =>
         connection.LinesAsync(
             "api/jobs:export" + Query.Of(("owner", owner), ("full", Query.Flag(full))),
             "The connection was lost before the last job was received. The export is incomplete.", cancel, onNote: onNote);
 
-    /// <summary>What the change <paramref name="request"/> (JSON) would do in the next 24 hours.</summary>
+    /// <summary>Previews the effect of the change <paramref name="request"/> (JSON) over the next 24 hours.</summary>
     public Task<Response<ForecastResponse>> ForecastChangeAsync(string request, CancellationToken cancel = default) =>
         PostLongAsync<ForecastResponse>("api/changes?dryRun=true", RequestBody.Json(request), cancel);
 
@@ -118,7 +118,7 @@ public sealed partial class DcronApiClient
     public Task<Response<CalendarResponse>> PutCalendarAsync(string name, string document, CancellationToken cancel = default) =>
         connection.SendAsync<CalendarResponse>(HttpMethod.Put, PathOf("calendars", name), RequestBody.Json(document), cancel);
 
-    /// <summary>Replaces the calendar's dates by those of an iCalendar text, with recurring events expanded for so many years.</summary>
+    /// <summary>Replaces the calendar's dates with those of an iCalendar text. Recurring events are expanded for <paramref name="years"/> years.</summary>
     public Task<Response<CalendarResponse>> ImportCalendarAsync(string name, string icalendar, int years, CancellationToken cancel = default) =>
         PostAsync<CalendarResponse>($"{PathOf("calendars", name)}:import?years={years}", new StringContent(icalendar, null, "text/calendar"), cancel);
 

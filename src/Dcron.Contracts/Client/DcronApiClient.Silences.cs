@@ -9,7 +9,7 @@ public sealed record SilenceRequest(string Until, string? Reason = null, string?
     /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
     public IReadOnlyList<string>? Jobs { get; init; }
 
-    /// <summary>Labels that a job must all have.</summary>
+    /// <summary>A job must have all of these labels.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
     /// <inheritdoc cref="Jobs"/>

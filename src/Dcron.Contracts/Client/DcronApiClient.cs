@@ -3,26 +3,23 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>
-/// The native HTTP API of a Dcron cluster of any release. It is thread-safe: use one instance for all requests. A request that does not succeed
-/// throws a <see cref="DcronApiException"/>, and none is retried.
-/// </summary>
-/// <param name="connection">It is disposed with the client.</param>
+/// <summary>A client for the native HTTP API of any Dcron release. It is thread-safe, so use one instance for all requests. A failed request throws <see cref="DcronApiException"/> and is never retried.</summary>
+/// <param name="connection">Disposed with the client.</param>
 public sealed partial class DcronApiClient(ApiConnection connection) : IDisposable
 {
-    /// <summary>Talks to one node, with a timeout of 30 seconds.</summary>
-    /// <param name="address">Such as <c>http://127.0.0.1:8080</c>.</param>
-    /// <param name="token">An API token; null where authentication is disabled.</param>
+    /// <summary>Connects to one node, with a timeout of 30 seconds.</summary>
+    /// <param name="address">For example, <c>http://127.0.0.1:8080</c>.</param>
+    /// <param name="token">An API token, or null if authentication is disabled.</param>
     public DcronApiClient(Uri address, string? token = null) : this(new ApiConnection([new ApiEndpoint(address, token)], TimeSpan.FromSeconds(30)))
     {
     }
 
-    /// <summary>For requests that have no method here.</summary>
+    /// <summary>The underlying connection, for requests that have no dedicated method.</summary>
     public ApiConnection Connection => connection;
 
     public void Dispose() => connection.Dispose();
 
-    /// <summary>The readiness checks, also where some fail.</summary>
+    /// <summary>Returns the readiness checks, even if some fail.</summary>
     public Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel = default) => connection.GetHealthAsync(cancel);
 
     public Task<Response<CallerResponse>> WhoAmIAsync(CancellationToken cancel = default) => GetAsync<CallerResponse>("api/whoami", cancel);
@@ -40,7 +37,7 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     public IAsyncEnumerable<Response<AuditEntryResponse>> ListAuditAsync(AuditFilter filter, int? limit = null, CancellationToken cancel = default) =>
         connection.ListAsync<AuditEntryResponse>("api/audit" + QueryOf(filter, format: null), limit, cancel);
 
-    /// <summary>The audit entries of one job, which anybody may read who sees the job.</summary>
+    /// <summary>Lists one job's audit entries. Requires only read access to the job.</summary>
     public IAsyncEnumerable<Response<AuditEntryResponse>> ListJobAuditAsync(string name, int? limit = null, CancellationToken cancel = default) =>
         connection.ListAsync<AuditEntryResponse>(PathOf("jobs", name) + "/audit", limit, cancel);
 
@@ -64,7 +61,7 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     public async Task<IReadOnlyList<Response<DeliveryResponse>>> TestAlertsAsync(string? channel, string? job, CancellationToken cancel = default) =>
         connection.ItemsOf(await PostLongAsync<DeliveryResponse>("api/alerts/test" + Query.Of(("channel", channel), ("job", job)), null, cancel));
 
-    /// <summary>The backup file, and what it holds.</summary>
+    /// <summary>Creates a backup, and returns the file with a summary of its contents.</summary>
     public async Task<(JsonElement File, Response<BackupContentsResponse> Contents)> CreateBackupAsync(CancellationToken cancel = default)
     {
         var file = (await PostLongAsync<object>("api/backup:create", null, cancel)).Json;
@@ -81,7 +78,7 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
         ("who", filter.Who), ("action", filter.Action), ("outcome", filter.Outcome), ("format", format), ("from", filter.From), ("to", filter.To),
         ("thing", filter.Thing));
 
-    // Escaping leaves dots as they are, and such a segment would address another resource.
+    // Escaping does not change dots, and a segment of only dots would address a different resource.
     private static string PathOf(string collection, string name) => name.Trim('.').Length > 0
         ? $"api/{collection}/{Uri.EscapeDataString(name)}"
         : throw new ArgumentException($"'{name}' is not a valid name or id.", nameof(name));

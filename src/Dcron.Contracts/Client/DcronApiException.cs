@@ -18,17 +18,17 @@ public enum ApiError
     Unavailable,
 }
 
-/// <summary>A request that did not succeed. The message is meant for people.</summary>
+/// <summary>A failed API request. The message is human-readable.</summary>
 public sealed class DcronApiException(ApiError error, string message) : Exception(message)
 {
     public ApiError Error { get; } = error;
 
-    /// <summary>The HTTP status of an error response; null: there was none.</summary>
+    /// <summary>The HTTP status of the error response, or null if there was none.</summary>
     public int? Status { get; init; }
 
-    /// <summary>The <see cref="Errors.ProblemKind.Type"/> of an error response; null: it named none.</summary>
+    /// <summary>The <see cref="Errors.ProblemKind.Type"/> of the error response, or null if it has none.</summary>
     public string? ProblemType { get; init; }
 
-    /// <summary>What is wrong with each field or parameter, such as <c>schedule: is missing</c>.</summary>
+    /// <summary>Validation errors by field or parameter, such as <c>schedule: is missing</c>.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 }
