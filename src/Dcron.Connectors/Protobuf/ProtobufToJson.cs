@@ -119,6 +119,10 @@ internal sealed class ProtobufToJson(TypeRegistry types)
         _ => throw new InvalidOperationException($"{field.Name} is a group, but was sent with a length."),
     };
 
-    private static JsonNode? ShowEnum(FieldDescriptor field, int number) =>
-        WellKnown.IsNullValue(field) ? null : field.EnumType.FindValueByNumber(number) is { } word ? word.Name : (JsonNode)number;
+    private static JsonNode? ShowEnum(FieldDescriptor field, int number)
+    {
+        if (WellKnown.IsNullValue(field)) return null;
+        if (field.EnumType.FindValueByNumber(number) is { } named) return named.Name;
+        return number;
+    }
 }

@@ -14,10 +14,15 @@ public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust
     /// <summary>The address without the password, for messages.</summary>
     internal string Shown => Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
 
-    internal AuthenticationHeaderValue? Authorization =>
-        Token is not null ? new AuthenticationHeaderValue("Bearer", Token)
-        : Address.UserInfo.Length == 0 ? null
-        : new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo))));
+    internal AuthenticationHeaderValue? Authorization
+    {
+        get
+        {
+            if (Token is not null) return new AuthenticationHeaderValue("Bearer", Token);
+            if (Address.UserInfo.Length == 0) return null;
+            return new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo))));
+        }
+    }
 
     /// <summary>The address without credentials.</summary>
     public override string ToString() => Shown;
