@@ -11,10 +11,7 @@ using RouteData = Microsoft.AspNetCore.Components.RouteData;
 
 namespace Dcron.Ui;
 
-/// <summary>
-/// The page of the address, for who has its right and for as long as their sign-in lasts. Within a circuit one goes from page to page without a
-/// request, so this is the only place that can ask.
-/// </summary>
+/// <summary>Routes to a page if the caller has the required right and a valid session. Navigation within a circuit makes no HTTP request, so this is the only place that can authorize it.</summary>
 public sealed partial class Routes : IDisposable
 {
     private CancellationTokenRegistration watching;
@@ -34,7 +31,7 @@ public sealed partial class Routes : IDisposable
 
     private Viewer Named => CallerContext.Caller is { Kind: not CallerKind.Anonymous, Name: var name } ? Viewer with { Name = name } : Viewer;
 
-    // Not after the first rendering: that is when the browser says so, and it might never.
+    // Not in OnAfterRender, which waits for an acknowledgement that the browser might never send.
     protected override void OnInitialized()
     {
         if (!RendererInfo.IsInteractive) return;
@@ -57,7 +54,7 @@ public sealed partial class Routes : IDisposable
         }
     }
 
-    // The browser is told first, to keep what was being written. Whatever it does, every component ends here, and with it what it watches.
+    // Notifies the browser first, so that it can save drafts. All components and their subscriptions end regardless of its response.
     private async Task EndAsync()
     {
         var told = TellAsync();
@@ -65,7 +62,7 @@ public sealed partial class Routes : IDisposable
         StateHasChanged();
         await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // It fails where the browser is away.
+        // Fails if the browser is disconnected.
         async Task TellAsync() => await Script.InvokeVoidAsync("dcron.ended", CancellationToken.None);
     }
 

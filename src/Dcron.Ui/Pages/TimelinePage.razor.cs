@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Pages;
 
-/// <summary>A day, past and planned; closer, an hour or a minute, and what ran and will run in it.</summary>
+/// <summary>Shows the past and planned runs of a day, an hour or a minute.</summary>
 public sealed partial class TimelinePage
 {
     private const int MaxListed = 50;
@@ -95,7 +95,7 @@ public sealed partial class TimelinePage
 
     protected override Task RefreshAsync()
     {
-        // Today is another day after midnight.
+        // The default window moves to the next day at midnight.
         if (DayText is null && HourText is null && MinuteText is null) window = TimeWindow.Of(null, null, null, Clock.GetUtcNow(), Viewer);
         return ReadAsync();
     }
@@ -103,7 +103,7 @@ public sealed partial class TimelinePage
     private async Task ReadAsync()
     {
         var (asked, only, of) = (Window, filter, jobs);
-        // A reading of many jobs takes its time, and is repeated less often.
+        // Reading many jobs is slow, so it is repeated less often.
         readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
         {
@@ -119,7 +119,7 @@ public sealed partial class TimelinePage
         {
             if (asked != Window || only != filter) return;
             problem = e.Message;
-            // What was read before is of another time, or of other jobs.
+            // Discard earlier data if it belongs to another window or filter.
             if (drawn != (asked, only)) view = null;
         }
     }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>What can be done to many jobs at once.</summary>
+/// <summary>An action that can be applied to several jobs at once.</summary>
 public enum BulkKind
 {
     Run,
@@ -12,7 +12,7 @@ public enum BulkKind
     Delete,
 }
 
-/// <summary>How it is called, and what it means.</summary>
+/// <summary>Labels and descriptions of bulk actions.</summary>
 internal static class BulkWords
 {
     public static string Button(BulkKind kind) => kind switch

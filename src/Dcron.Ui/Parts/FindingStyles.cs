@@ -4,7 +4,7 @@ namespace Dcron.Ui.Parts;
 
 internal static class FindingStyles
 {
-    /// <summary>The class of <c>ui.css</c> that gives the colour.</summary>
+    /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
     public static string Kind(Severity severity) => severity switch { Severity.Critical => "bad", Severity.Warning => "warn", _ => "ok" };
 
     public static string Kind(FailingJob job) => job.HasRun ? "bad" : job.IsUnreported ? "stopped" : Kind(job.Finding.Severity);

@@ -8,11 +8,11 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>Shows something that is read from the history of some jobs, and reads it again when one of those jobs changes.</summary>
+/// <summary>Base class for components that show data from some jobs' history, and reload it when one of those jobs changes.</summary>
 public abstract class JobHistoryComponent<T> : LiveComponent
     where T : class
 {
-    // A result reaches the history a moment after it reaches the job.
+    // A result reaches the history shortly after it reaches the read model.
     private static readonly TimeSpan RecordLag = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(30);
 
@@ -33,7 +33,7 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     [Inject]
     private Ticker Ticker { get; set; } = null!;
 
-    /// <summary>Null: not read yet, or there is nothing to show.</summary>
+    /// <summary>Null before the first read, or if there is nothing to show.</summary>
     protected T? Found { get; private set; }
 
     protected string? Problem { get; private set; }
@@ -54,7 +54,7 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     {
         if (Question.Equals(asked)) return;
         (asked, Found, Problem, HasRead) = (Question, null, null, false);
-        // Prerendering would read it all a second time.
+        // Skip prerendering, which would load the data twice.
         if (RendererInfo.IsInteractive) await ReadNowAsync();
     }
 

@@ -6,11 +6,11 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>What is said of a job's state.</summary>
+/// <summary>Display texts for a job's state.</summary>
 internal static class JobWords
 {
-    /// <summary>The style and the words of a job's status badge.</summary>
-    /// <param name="hindrance">Why it cannot run; null: it can.</param>
+    /// <summary>The style and text of a job's status badge.</summary>
+    /// <param name="hindrance">Why the job cannot run, or null if it can.</param>
     public static (string Kind, string Words) Status(JobView job, JobProblem? hindrance = null, bool isUpstreamPaused = false) =>
         (job.State, JobFindings.Of(job, null)) switch
         {
@@ -28,12 +28,12 @@ internal static class JobWords
             _ => Failed(job) ? ("warn", "Last run failed") : ("ok", "Scheduled"),
         };
 
-    /// <summary>What explains the status; empty if nothing needs explaining.</summary>
+    /// <summary>The reason for the status, or empty if there is none.</summary>
     public static string Why(JobView job, JobProblem? hindrance) =>
         job.Pause is { } pause && job.Fault is null ? Paused(pause)
         : JobFindings.Of(job, hindrance)?.Finding.Cause ?? hindrance?.Cause ?? (job.Recent.IsFlapping() ? Flapping(job) : "");
 
-    /// <summary>An alert outlasts the run that caused it, so this says what a failing job does now.</summary>
+    /// <summary>Describes a failing job's current activity, because an alert outlasts the run that caused it.</summary>
     public static string Remark(JobView job, DateTimeOffset now) => job switch
     {
         { Runs: true } => $"running for {Times.Length(job.Open.Max(run => RunWords.Length(run, now)) ?? TimeSpan.Zero)}",
@@ -45,7 +45,7 @@ internal static class JobWords
 
     public static string Flapping(JobView job) => $"failed {job.Recent.Failures()} of its last {job.Recent.Count} runs";
 
-    /// <summary>Without the hash of a watched line.</summary>
+    /// <summary>The display name, which omits the hash of a watched crontab line.</summary>
     public static string Name(JobDefinition job) => job.Crontab is null ? job.Name.Value : WatchedNames.ShortOf(job.Name.Value);
 
     public static string Hindered(JobProblem hindrance) => hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
@@ -53,7 +53,7 @@ internal static class JobWords
     public static string Schedule(JobDefinition job) =>
         job is { IsLocal: true, Schedule: ClusterStartSchedule } ? "when its machine boots" : ScheduleWords.Of(job.Schedule);
 
-    // What was skipped or ended on purpose needs no look.
+    // Skipped and cancelled runs do not count as failures.
     public static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
     public static string Paused(Pause pause) =>

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>Which jobs the page shows, as its address says it: so a view can be sent to somebody else, and is there again after a restart.</summary>
+/// <summary>Converts between a job list query and its URL, so that a view can be shared and survives a restart.</summary>
 internal static class JobsAddress
 {
     private static readonly (string Word, JobSort Sort)[] Sorts = [("name", JobSort.Name), ("next", JobSort.Next), ("last", JobSort.Last), ("state", JobSort.State)];
@@ -28,7 +28,7 @@ internal static class JobsAddress
         }
     }
 
-    /// <summary>What the address does not say, or says in a way that nobody understands, does not matter.</summary>
+    /// <summary>Missing or invalid parameters are ignored.</summary>
     public static JobQuery Read(string address)
     {
         var parts = QueryHelpers.ParseQuery(new Uri(address, UriKind.Absolute).Query);

@@ -16,7 +16,7 @@ internal sealed class LabelCounts
 
     public static LabelCounts Of(IEnumerable<JobView> jobs) => new(jobs.SelectMany(j => j.Definition.Labels).CountBy(l => new JobLabel(l.Key, l.Value)));
 
-    /// <summary>Labels with this text, by name. Where there are more than wanted, those that most jobs have.</summary>
+    /// <summary>Labels that contain the text, sorted by name. If there are too many, the most used ones are kept.</summary>
     public IReadOnlyList<(JobLabel Label, int Count)> Find(string text, int most) =>
     [
         .. counts.Where(c => c.Text.Contains(text.Trim(), StringComparison.OrdinalIgnoreCase))

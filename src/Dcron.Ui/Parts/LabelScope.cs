@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>The label in the address, to which every page limits its jobs. <c>ui.js</c> carries it along links; an empty one ends that.</summary>
+/// <summary>The URL's label filter, which restricts the jobs on every page. <c>ui.js</c> adds it to links, and an empty value clears it.</summary>
 internal static class LabelScope
 {
-    /// <summary>Null: all jobs.</summary>
+    /// <summary>Null if no label is selected.</summary>
     public static JobLabel? Label(this NavigationManager navigation) =>
         QueryHelpers.ParseQuery(new Uri(navigation.Uri).Query).TryGetValue("label", out var texts) && JobLabel.TryParse(texts[^1] ?? "", out var label)
             ? label

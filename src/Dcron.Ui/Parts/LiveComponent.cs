@@ -3,9 +3,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>
-/// A component that is drawn again when what it shows has changed. Its subscriptions end when it is disposed, when a refresh fails, or when the host stops.
-/// </summary>
+/// <summary>A component that renders again when its data changes. Its subscriptions end when it is disposed, a refresh fails, or the host stops.</summary>
 public abstract class LiveComponent : ComponentBase, IDisposable
 {
     private IDisposable? subscription;
@@ -18,10 +16,10 @@ public abstract class LiveComponent : ComponentBase, IDisposable
     [Inject]
     private IHostApplicationLifetime HostLifetime { get; set; } = null!;
 
-    /// <summary>Asked for once, when a browser is there to look; what is returned is disposed of with the component.</summary>
+    /// <summary>Called once, after the first interactive render. The result is disposed with the component.</summary>
     protected abstract IDisposable? Subscribe();
 
-    /// <summary>Takes over what is new, before it is drawn.</summary>
+    /// <summary>Loads new data before each live update is rendered.</summary>
     protected virtual Task RefreshAsync() => Task.CompletedTask;
 
     protected override void OnAfterRender(bool firstRender)
@@ -32,7 +30,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
         hostStopped = HostLifetime.ApplicationStopped.Register(Unsubscribe);
     }
 
-    /// <summary>To be called from any thread.</summary>
+    /// <summary>Refreshes and renders the component. Safe to call from any thread.</summary>
     protected Task ShowAsync() => gone ? Task.CompletedTask : InvokeAsync(async () =>
     {
         if (gone) return;
@@ -43,7 +41,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
         }
         catch (Exception e)
         {
-            // The error boundary disposes this component only when it renders, which a circuit stops doing while its browser is away.
+            // The error boundary disposes this component only when it renders, which does not happen while the browser is disconnected.
             Unsubscribe();
             await DispatchExceptionAsync(e);
         }

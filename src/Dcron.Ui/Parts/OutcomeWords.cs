@@ -1,9 +1,9 @@
 namespace Dcron.Ui.Parts;
 
-/// <summary>How outcomes and states are called and coloured, in one place.</summary>
+/// <summary>The display names and colours of outcomes.</summary>
 internal static class OutcomeWords
 {
-    /// <summary>The class of <c>ui.css</c> that gives the colour.</summary>
+    /// <summary>The colour's CSS class in <c>ui.css</c>.</summary>
     public static string Kind(Outcome? outcome) => outcome switch
     {
         null => "run",

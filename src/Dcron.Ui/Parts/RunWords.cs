@@ -3,7 +3,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>What is said of an execution.</summary>
+/// <summary>Display helpers for executions.</summary>
 internal static class RunWords
 {
     private static readonly AttemptState[] FurthestFirst =
@@ -27,7 +27,7 @@ internal static class RunWords
         _ => "not measured",
     };
 
-    /// <summary>From the first start to the last end, or until now; null: it has not started.</summary>
+    /// <summary>The time from the first start to the last finish, or until now. Null if nothing has started.</summary>
     public static TimeSpan? Length(ExecutionView run, DateTimeOffset now)
     {
         var started = run.Attempts.Where(a => a.StartedAt is not null).ToList();
@@ -36,7 +36,7 @@ internal static class RunWords
         return end - started.Min(a => a.StartedAt);
     }
 
-    /// <summary>Joins consecutive skips of a job for the same reason: the latest of them, how many they are, and when the first was due.</summary>
+    /// <summary>Merges a job's consecutive skips with the same reason into one row: the latest run, the count and the first due time.</summary>
     public static List<(ExecutionView Run, int Count, DateTimeOffset First)> CollapseSkips(IEnumerable<ExecutionView> latestFirst)
     {
         var rows = new List<(ExecutionView Run, int Count, DateTimeOffset First)>();
@@ -51,6 +51,6 @@ internal static class RunWords
         return rows;
     }
 
-    /// <summary>What an open execution does, which is what the attempt does that is furthest.</summary>
+    /// <summary>The state of an unfinished execution, which is that of its most advanced attempt.</summary>
     public static AttemptState State(ExecutionView run) => FurthestFirst.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
 }

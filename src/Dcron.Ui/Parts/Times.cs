@@ -6,17 +6,17 @@ using Dcron.Ui.Live;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>Instants and lengths of time as people read them.</summary>
+/// <summary>Formats times and durations for display.</summary>
 internal static partial class Times
 {
     /// <summary>Date, time and zone.</summary>
     public static string Full(DateTimeOffset at, Viewer viewer) => $"{In(at, viewer):yyyy-MM-dd HH:mm:ss} {Zone(at, viewer)}";
 
-    /// <summary>A sentence of the cluster, which knows no reader's zone: its instants in UTC as <see cref="Full"/> has them.</summary>
+    /// <summary>Replaces the UTC timestamps in a cluster message with the viewer's local time, formatted by <see cref="Full"/>.</summary>
     public static string Told(string sentence, Viewer viewer) =>
         Instant().Replace(sentence, found => DateTimeOffset.TryParse(found.Value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? Full(at, viewer) : found.Value);
 
-    /// <summary>The time alone today, the date with it on another day.</summary>
+    /// <summary>Only the time for today, otherwise the date and time.</summary>
     public static string Short(DateTimeOffset at, DateTimeOffset now, Viewer viewer)
     {
         var (there, here) = (In(at, viewer), In(now, viewer));
@@ -31,18 +31,18 @@ internal static partial class Times
     /// <summary>The time of day.</summary>
     public static string Clock(DateTimeOffset at, Viewer viewer, bool seconds = false) => In(at, viewer).ToString(seconds ? "HH:mm:ss" : "HH:mm", CultureInfo.InvariantCulture);
 
-    /// <summary><c>UTC</c>, or how far the zone is from it at that instant.</summary>
+    /// <summary><c>UTC</c>, or the zone's UTC offset at that instant.</summary>
     public static string Zone(DateTimeOffset at, Viewer viewer) =>
         viewer.Zone is "UTC" or "Etc/UTC" ? "UTC" : In(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 
-    /// <summary>The zone in which a job's schedule is read; null: it is the reader's, or none matters to it.</summary>
+    /// <summary>The time zone of a job's schedule. Null if it is the viewer's zone, or the schedule does not use one.</summary>
     public static string? OtherZone(JobView? job, Viewer viewer) =>
         job is not null && ScheduleWords.ZoneOf(job.Definition.Schedule) is { } zone && zone != viewer.Zone ? zone : null;
 
-    /// <summary>The instant at which the clocks of a zone show this.</summary>
+    /// <summary>Converts a local time in the zone to UTC.</summary>
     public static DateTimeOffset Of(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
-    /// <summary>In one rounded unit: <c>in 4 min</c>, <c>2 h ago</c>.</summary>
+    /// <summary>A relative time in one rounded unit, such as <c>in 4 min</c> or <c>2 h ago</c>.</summary>
     public static string Away(DateTimeOffset at, DateTimeOffset now)
     {
         var seconds = (long)(at - now).Duration().TotalSeconds;
@@ -52,10 +52,10 @@ internal static partial class Times
         return at > now ? $"in {away}" : $"{away} ago";
     }
 
-    /// <summary>An instant as addresses have it: in UTC, so that a link means the same to everybody.</summary>
+    /// <summary>Formats an instant for a URL. It uses UTC, so that a link means the same in every time zone.</summary>
     public static string Link(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>An instant from an address; null if it is none.</summary>
+    /// <summary>Parses an instant from a URL. Null if it is invalid.</summary>
     public static DateTimeOffset? Read(string? text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
 

@@ -2,10 +2,10 @@ using MudBlazor;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>Colours and letters of the UI for MudBlazor's components; <c>ui.css</c> takes them over for its own.</summary>
+/// <summary>The MudBlazor colours and fonts, which <c>ui.css</c> also uses.</summary>
 internal static class UiTheme
 {
-    // The node serves Inter's Latin letters. Other scripts come from the reader's machine.
+    // The node serves only Inter's Latin subset. Other scripts use the system's fonts.
     private static readonly string[] Letters = ["Inter", "system-ui", "sans-serif"];
 
     public static readonly MudTheme Theme = new()

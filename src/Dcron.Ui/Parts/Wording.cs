@@ -1,6 +1,6 @@
 namespace Dcron.Ui.Parts;
 
-/// <summary>Small things of English that many pages need.</summary>
+/// <summary>English text helpers that pages share.</summary>
 internal static class Wording
 {
     public static string Capital(this string text) => text.Length == 0 ? text : char.ToUpperInvariant(text[0]) + text[1..];
@@ -8,6 +8,6 @@ internal static class Wording
     /// <summary><c>1 day</c>, <c>1,200 days</c>.</summary>
     public static string Count(int count, string thing) => FormattableString.Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 
-    /// <summary>As it stands below the field that it is about.</summary>
+    /// <summary>Formats a validation problem for display below its field.</summary>
     public static string Sentence(this Problem problem) => problem.Message.Capital() + (problem.Example is null ? "" : $" (example: {problem.Example})");
 }

@@ -3,16 +3,13 @@ using System.Text;
 
 namespace Dcron.Ui.Runs;
 
-/// <summary>
-/// Output as a terminal would show it, line by line: colours and weights of SGR codes become classes of <c>ui.css</c>, a carriage return begins
-/// the line anew, and all other control sequences are left out. Text may end anywhere, also within a sequence; more of it can follow.
-/// </summary>
+/// <summary>Parses terminal output into styled lines. SGR codes become <c>ui.css</c> classes, a carriage return restarts the line, and other control sequences are dropped. Input may be split anywhere, even within a sequence.</summary>
 internal sealed class AnsiText
 {
-    /// <summary>Of a line that is longer, the rest is left out; three dots say so.</summary>
+    /// <summary>Longer lines are truncated with an ellipsis.</summary>
     public const int MaxInLine = 10_000;
 
-    /// <summary>Of more than these the first are forgotten: whoever leaves a page open must not fill the node's memory.</summary>
+    /// <summary>Older lines are dropped beyond this limit, so that an open page cannot exhaust the node's memory.</summary>
     public const int MaxLines = 20_000;
     public const int MaxCharacters = 8_000_000;
 
@@ -28,17 +25,17 @@ internal sealed class AnsiText
     private int length;
     private int characters;
 
-    /// <summary>How many lines at the beginning are forgotten.</summary>
+    /// <summary>The number of lines dropped from the beginning.</summary>
     public int Dropped { get; private set; }
 
-    /// <summary>Whole lines, and the last one as far as it has come.</summary>
+    /// <summary>The complete lines, followed by the incomplete last one.</summary>
     public IReadOnlyList<AnsiLine> Lines => length == 0 && !returned ? lines : [.. lines, Current()];
 
     public void Add(string part)
     {
         foreach (var written in part)
         {
-            // Nodes write the pictures of control characters in their place, so that output is text wherever it goes.
+            // Nodes replace control characters with Unicode control pictures to keep output printable. Convert them back.
             var c = written is >= '\u2400' and <= '\u241f' ? (char)(written - '\u2400') : written;
             if (inSequence) Continue(c);
             else if (c == '\e') (inSequence, _) = (true, sequence.Clear());
@@ -81,8 +78,7 @@ internal sealed class AnsiText
 
     private AnsiLine Current() => new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
 
-    // ESC [ parameters letter is the kind that carries colours; ESC ] text BEL names windows; ESC ( and ) choose letters by one more character;
-    // of others only the next character belongs to it.
+    // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text BEL" (OSC) sets window titles, and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single character.
     private void Continue(char c)
     {
         sequence.Append(c);
@@ -149,7 +145,7 @@ internal sealed class AnsiText
             _ => this,
         };
 
-        // Of 256 colours or of all: the nearest of the sixteen, which both themes can show.
+        // Maps a 256-colour or RGB code to the nearest of the 16 colours that both themes support.
         private static (string? Colour, int Used) Extended(ReadOnlySpan<int> codes) => codes switch
         {
             [5, < 8 and var plain, ..] => (Names[plain], 2),
@@ -164,7 +160,7 @@ internal sealed class AnsiText
     }
 }
 
-/// <summary>A line in parts of one style each.</summary>
+/// <summary>A line of output, as spans with one style each.</summary>
 internal sealed record AnsiLine(IReadOnlyList<AnsiSpan> Spans)
 {
     public int Length => Spans.Sum(s => s.Text.Length);
@@ -172,5 +168,5 @@ internal sealed record AnsiLine(IReadOnlyList<AnsiSpan> Spans)
     public bool Has(string text) => string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
 }
 
-/// <param name="Classes">Of <c>ui.css</c>; empty: plain.</param>
+/// <param name="Classes">CSS classes of <c>ui.css</c>, or empty for plain text.</param>
 internal readonly record struct AnsiSpan(string Classes, string Text);

@@ -3,7 +3,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Ui.Runs;
 
-/// <summary>What an attempt wrote, line by line, as far as it is kept, and how much that is of all.</summary>
+/// <summary>The retained lines of an attempt's output, and an estimate of its total line count.</summary>
 internal sealed class OutputText
 {
     private readonly AnsiText text = new();
@@ -13,7 +13,7 @@ internal sealed class OutputText
     private long keptBytes;
     private long cutBytes;
 
-    // Without the lines that stand for what is not kept.
+    // Excludes the truncation markers.
     private int Written => text.Dropped + text.Lines.Count - gaps;
 
     public void Add(OutputPart part)
@@ -24,14 +24,14 @@ internal sealed class OutputText
         keptBytes += part.Next - part.Offset;
     }
 
-    /// <summary>The lines that have this text; all, where there is none.</summary>
+    /// <summary>The lines that contain the text, or all lines if it is empty.</summary>
     public List<OutputLine> Select(string? wanted)
     {
         var lines = text.Lines.Select((line, index) => new OutputLine(text.Dropped + index, text.Dropped + index < firstGap ? text.Dropped + index + 1 : null, line));
         return [.. string.IsNullOrEmpty(wanted) ? lines : lines.Where(l => l.Text.Has(wanted))];
     }
 
-    /// <summary>How many lines there are, and how many of them are here.</summary>
+    /// <summary>Describes the number of retained lines and the total.</summary>
     public string Count => FormattableString.Invariant((text.Dropped, cutBytes) switch
     {
         (_, > 0) => (FormattableString)$"{Written - text.Dropped:N0} of about {About(Written + (Written * (double)cutBytes / Math.Max(1, keptBytes))):N0} lines",
@@ -39,7 +39,7 @@ internal sealed class OutputText
         _ => $"{Written:N0} {(Written == 1 ? "line" : "lines")}",
     });
 
-    /// <summary>Null: every line is here, so a filter has seen them all.</summary>
+    /// <summary>A warning that a filter has not seen all lines, or null if none were discarded.</summary>
     public string? Incomplete => text.Dropped == 0 && cutBytes == 0 ? null
         : FormattableString.Invariant($"Only {Written - text.Dropped:N0} lines were searched; the others were discarded. ")
             + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
@@ -52,7 +52,7 @@ internal sealed class OutputText
         cutBytes += bytes;
     }
 
-    // How long the lines are that nobody has is a guess, so two digits of it are enough.
+    // The number of truncated lines is an estimate, so two significant digits are enough.
     private static double About(double lines)
     {
         var unit = Math.Pow(10, Math.Max(0, Math.Floor(Math.Log10(lines)) - 1));
@@ -67,8 +67,8 @@ internal sealed class OutputText
     });
 }
 
-/// <param name="Place">Of this line among those that are kept.</param>
-/// <param name="Number">Of the line in the whole output; null: nobody knows how many came before it.</param>
+/// <param name="Place">The line's position among the received lines.</param>
+/// <param name="Number">The line number in the full output, or null after a truncated section.</param>
 internal sealed record OutputLine(int Place, int? Number, AnsiLine Text)
 {
     public bool IsStderr => Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrMark, StringComparison.Ordinal);

@@ -7,7 +7,7 @@ using Microsoft.JSInterop;
 
 namespace Dcron.Ui.Runs;
 
-/// <summary>What an attempt writes, as it writes it.</summary>
+/// <summary>Streams an attempt's output live.</summary>
 public sealed partial class OutputView
 {
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(150);
@@ -17,7 +17,7 @@ public sealed partial class OutputView
     private ElementReference screen;
     private List<OutputLine> shown = [];
 
-    // Wrapped lines differ in height, so a virtual list cannot place them: the last ones are drawn, and more on request.
+    // Wrapped lines vary in height, which rules out a virtualized list. The last lines are rendered, and more on request.
     private int room = 500;
     private string? wanted;
     private string? problem;
@@ -68,7 +68,7 @@ public sealed partial class OutputView
 
     private void Select() => shown = IsExcerpt ? [.. text.Select(null).TakeLast(5)] : text.Select(wanted);
 
-    // Drawn a few times a second, however fast it comes.
+    // Renders at most a few times per second, however fast output arrives.
     private async Task ReadAsync()
     {
         var drawn = Clock.GetTimestamp();
