@@ -29,9 +29,12 @@ internal static class JobWords
         };
 
     /// <summary>The reason for the status, or empty if there is none.</summary>
-    public static string Why(JobView job, JobProblem? hindrance) =>
-        job.Pause is { } pause && job.Fault is null ? Paused(pause)
-        : JobFindings.Of(job, hindrance)?.Finding.Cause ?? hindrance?.Cause ?? (job.Recent.IsFlapping() ? Flapping(job) : "");
+    public static string Why(JobView job, JobProblem? hindrance)
+    {
+        if (job.Pause is { } pause && job.Fault is null) return Paused(pause);
+        if ((JobFindings.Of(job, hindrance)?.Finding.Cause ?? hindrance?.Cause) is { } cause) return cause;
+        return job.Recent.IsFlapping() ? Flapping(job) : "";
+    }
 
     /// <summary>Describes a failing job's current activity, because an alert outlasts the run that caused it.</summary>
     public static string Remark(JobView job, DateTimeOffset now) => job switch
@@ -56,8 +59,11 @@ internal static class JobWords
     // Skipped and cancelled runs do not count as failures.
     public static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
-    public static string Paused(Pause pause) =>
-        (pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused") + (pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "");
+    public static string Paused(Pause pause)
+    {
+        var paused = pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused";
+        return pause.Reason.Length > 0 ? $"{paused}: {StoredReason.Display(pause.Reason)}" : paused;
+    }
 
     public static string Misfires(MisfirePolicy misfire) => misfire.Policy switch
     {

@@ -156,7 +156,13 @@ internal sealed class AnsiText
             _ => (null, codes.Length),
         };
 
-        private static string Nearest(int red, int green, int blue) => Names[(red > 110 ? 1 : 0) + (green > 110 ? 2 : 0) + (blue > 110 ? 4 : 0)];
+        // The bits of an ANSI colour number are red (1), green (2) and blue (4).
+        private static string Nearest(int red, int green, int blue)
+        {
+            return Names[Bit(red, 1) | Bit(green, 2) | Bit(blue, 4)];
+
+            static int Bit(int channel, int bit) => channel > 110 ? bit : 0;
+        }
     }
 }
 
