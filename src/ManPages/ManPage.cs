@@ -4,8 +4,8 @@ using System.Text;
 
 namespace Dcron.ManPages;
 
-/// <summary>With <c>[man]</c> as its argument a program prints its man page, which is made of the same commands as its help.</summary>
-/// <param name="exampleOf">Null for a command that has none.</param>
+/// <summary>Implements the <c>[man]</c> directive, which prints a man page generated from the same commands as the help.</summary>
+/// <param name="exampleOf">Returns a command's example, or null if it has none.</param>
 internal sealed class ManPage(string program, int section, string summary, Func<Command, string?> exampleOf) : SynchronousCommandLineAction
 {
     public override bool ClearsParseErrors => true;
@@ -66,7 +66,7 @@ internal sealed class ManPage(string program, int section, string summary, Func<
         return argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name;
     }
 
-    // What is copied from the page is to work in a shell, and no line of it is to be taken for a request.
+    // Escapes text for roff, so that copied commands work in a shell and no line is parsed as a roff request.
     private static string Roff(string? text) => new StringBuilder("\n" + text?.ReplaceLineEndings("\n"))
         .Replace(@"\", @"\e").Replace("-", @"\-").Replace("'", @"\(aq").Replace("\"", @"\(dq").Replace("\n.", "\n\\&.").ToString()[1..];
 }

@@ -17,10 +17,10 @@ using MudBlazor;
 
 namespace Dcron.Ui.Runs;
 
-/// <summary>Runs a job now, with what is wanted for this time, and goes to the execution.</summary>
+/// <summary>Starts a manual run with optional inputs and overrides, then opens the execution.</summary>
 public sealed partial class RunDialog
 {
-    // One for as long as the dialog is open: asked again after no answer, it is the same run.
+    // Fixed while the dialog is open, so that a retry after a timeout does not start a second run.
     private readonly string suffix = RunSuffix.Manual();
     private readonly Dictionary<string, string> inputs = [];
     private string environment = "";
@@ -50,11 +50,11 @@ public sealed partial class RunDialog
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
 
-    /// <summary>What an earlier run was given, to begin with.</summary>
+    /// <summary>The overrides of an earlier run, used as initial values.</summary>
     [Parameter]
     public RunOverrides Given { get; set; } = RunOverrides.None;
 
-    /// <summary>The execution that is run again, for which this one can stand in; null: it is a new one.</summary>
+    /// <summary>The execution to rerun, whose due time can be reused. Null for a new run.</summary>
     [Parameter]
     public ExecutionId? Again { get; set; }
 
@@ -77,7 +77,7 @@ public sealed partial class RunDialog
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables.AddRange(inputs);
-        // A default that this person may not see holds where the field is left empty.
+        // An empty field keeps a default that is masked for this user.
         variables.RemoveRange(Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0).Select(i => i.Variable));
         foreach (var line in Lines(environment))
         {
