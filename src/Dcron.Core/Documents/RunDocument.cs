@@ -5,16 +5,16 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The JSON form of what one run by hand asks for. Each of its members may be absent.</summary>
-/// <param name="Force">Whatever the overlap policy says.</param>
+/// <summary>The JSON request for a manual run. All members are optional.</summary>
+/// <param name="Force">Whether to run regardless of the overlap policy.</param>
 public sealed record RunDocument(bool Force, RunOverrides Overrides)
 {
-    // 100 letters, of whatever script.
+    // 400 bytes allow 100 characters in any script.
     private static readonly TextRule Name = new(400, "ada@example.org", Empty: true);
 
     private static readonly TextRule Execution = new(400, "backup.20261124T070000Z");
 
-    /// <summary>Who asks; empty: not said.</summary>
+    /// <summary>The requester's name, or empty if none was given.</summary>
     public string By { get; init; } = "";
 
     /// <summary>As in <see cref="JobCommand.Run.InPlaceOf"/>.</summary>
@@ -22,7 +22,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
 
     public static readonly RunDocument Plain = new(false, RunOverrides.None);
 
-    /// <summary>Reads it and lists everything that is wrong with it at once; then it is not to be used.</summary>
+    /// <summary>Reads the request and reports all of its problems at once. Do not use the result if there are any.</summary>
     public static RunDocument Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
@@ -30,7 +30,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
         if (JobDocumentObject.Open(root, "", found, """{"force": true}""") is { } document)
         {
             var environment = document.Map("environment", 200, JobDocumentWork.Value, """{"LEVEL": "debug"}""", JobDocumentWork.WrongVariable);
-            // An empty list, which a program may well send, asks for nothing.
+            // Accept an empty list, which API clients commonly send.
             var arguments = document.Take("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
                 ? []
                 : document.Texts("arguments", 1000, JobDocumentWork.Argument, """["--full"]""") ?? [];
@@ -47,7 +47,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
         return read;
     }
 
-    // Whether the job takes them is for its partition to say, which alone knows what the job is by then.
+    // Only the job's partition knows the current definition, so it checks whether the job accepts these inputs.
     private static ImmutableSortedDictionary<string, string> WithInputs(JobDocumentObject document, ImmutableSortedDictionary<string, string> variables) =>
         document.Map("inputs", JobDocumentInputs.Max, JobInput.Value, """{"region": "eu"}""", JobInput.WrongName, acceptsScalars: true) is { } inputs
             ? variables.SetItems(inputs.Select(input => KeyValuePair.Create(JobInput.VariableOf(input.Key), input.Value)))

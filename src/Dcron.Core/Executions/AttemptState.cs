@@ -1,20 +1,20 @@
 namespace Dcron.Core.Executions;
 
-/// <summary>Where an attempt stands, for whoever looks.</summary>
+/// <summary>The state of an attempt, as shown to users.</summary>
 public enum AttemptState
 {
-    /// <summary>Its node has it and will start it in time.</summary>
+    /// <summary>Its executor holds it and will start it on time.</summary>
     Armed,
 
-    /// <summary>It should have started, and waits for room on its node.</summary>
+    /// <summary>It is due, and is waiting for a free slot on its node.</summary>
     Queued,
 
     Running,
 
-    /// <summary>For another execution of the job.</summary>
+    /// <summary>It is waiting for another execution of the job to end.</summary>
     Waiting,
 
-    /// <summary>It is being taken back from its node.</summary>
+    /// <summary>The scheduler is revoking it from its node.</summary>
     Revoking,
 
     /// <summary>It has no node yet.</summary>
@@ -23,12 +23,12 @@ public enum AttemptState
     Ended,
 }
 
-/// <summary>The words for <see cref="AttemptState"/>, in the API and between nodes: what is released stays.</summary>
+/// <summary>Maps <see cref="AttemptState"/> to its names in the API and between nodes. Released names must not change.</summary>
 public static class AttemptStates
 {
     private static readonly AttemptState[] All = Enum.GetValues<AttemptState>();
 
-    /// <exception cref="ArgumentOutOfRangeException">The state has no word.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The state is not a defined value.</exception>
     public static string Word(this AttemptState state) => state switch
     {
         AttemptState.Armed => "armed",
@@ -41,7 +41,7 @@ public static class AttemptStates
         _ => throw new ArgumentOutOfRangeException(nameof(state), state, "This state has no word."),
     };
 
-    /// <summary>Null: no state has this word.</summary>
+    /// <summary>Null if the name is unknown.</summary>
     public static AttemptState? Of(string word)
     {
         foreach (var state in All)

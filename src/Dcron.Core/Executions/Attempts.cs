@@ -5,17 +5,17 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executions;
 
-/// <summary>How one attempt ended, as its executor or, for what no executor can tell, the scheduler says it.</summary>
-/// <param name="ExitCode">Of the process; the status code for http; null where there was none.</param>
-/// <param name="Reason">One sentence for people; empty for a plain success.</param>
-/// <param name="StartedAt">By the executor's clock; null: never started, or not known.</param>
+/// <summary>The result of an attempt, as reported by its executor. The scheduler supplies it when no executor can.</summary>
+/// <param name="ExitCode">The process exit code or HTTP status code, or null if there is none.</param>
+/// <param name="Reason">A one-sentence explanation. Empty for an ordinary success.</param>
+/// <param name="StartedAt">The start time by the executor's clock. Null if the attempt never started or the time is unknown.</param>
 public sealed record AttemptResult(Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset? StartedAt, DateTimeOffset FinishedAt)
 {
-    /// <summary>Null: the work was no process, or nobody saw it end.</summary>
+    /// <summary>Null if the work was not a process, or its exit was not observed.</summary>
     public ResourceUsage? Usage { get; init; }
 }
 
-/// <summary>An attempt as it is handed to an executor: everything it needs to start the work by itself.</summary>
+/// <summary>An attempt as sent to an executor, with everything needed to start it independently.</summary>
 /// <param name="StartAt">When to start: the due time, or later for a retry or a catch-up.</param>
 public sealed record ArmedAttempt(
     AttemptId Id,
@@ -29,28 +29,28 @@ public sealed record ArmedAttempt(
 {
     private readonly CompactInstant startBy, turnAt, plannedAt;
 
-    /// <summary>What its executor does when another attempt of the job is open there at the time to start; <c>Allow</c> also where the scheduler has seen to it.</summary>
+    /// <summary>The overlap policy for the executor to enforce. It is <c>Allow</c> if the scheduler has already enforced the job's policy.</summary>
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>The job forbids overlap, whether the executor or the scheduler enforces that.</summary>
+    /// <summary>Whether the job forbids overlap, regardless of whether the executor or the scheduler enforces it.</summary>
     public bool Exclusive { get; init; }
 
-    /// <summary>Should it fail, the scheduler will plan another attempt: until it has answered, the execution counts as open.</summary>
+    /// <summary>Whether the scheduler would retry a failure. If so, the execution counts as unfinished until the scheduler responds.</summary>
     public bool RetryPossible { get; init; }
 
-    /// <summary>After this its job does not want it any more, if nobody could start it before; null: it wants it however late.</summary>
+    /// <summary>The deadline after which the misfire policy skips the attempt. Null if it may start however late.</summary>
     public DateTimeOffset? StartBy { get => startBy.Value; init => startBy = new(value); }
 
-    /// <summary>When it got its turn or its slot, where it had to wait for one; null: it had not.</summary>
+    /// <summary>When its wait for another execution or a concurrency limit ended. Null if it did not wait.</summary>
     public DateTimeOffset? TurnAt { get => turnAt.Value; init => turnAt = new(value); }
 
-    /// <summary>The instant from which on it is late.</summary>
+    /// <summary>The expected start time, from which lateness is measured.</summary>
     public DateTimeOffset ToStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
 
-    /// <summary>When the scheduler chose this node; null: it did not say.</summary>
+    /// <summary>When the scheduler chose this node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get => plannedAt.Value; init => plannedAt = new(value); }
 
-    /// <summary>What the run was asked for with; null: it was not asked for by hand, or with nothing.</summary>
+    /// <summary>The options of a manual run. Null for other runs, or if no options were given.</summary>
     public RunRequest? Request { get; init; }
 
     /// <summary>Where its output goes besides the history.</summary>
@@ -59,11 +59,11 @@ public sealed record ArmedAttempt(
     /// <summary>For a watched crontab line: the executor takes the command from its own line with this digest. Otherwise null.</summary>
     public string? LineDigest { get; init; }
 
-    /// <summary>Of its job: by them a node may refuse it, or a secret.</summary>
+    /// <summary>The job's labels, by which a node may reject the attempt or deny it a secret.</summary>
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }
 
-/// <summary>Where an attempt stands in its executor's ledger. The numbers are a wire contract: append only.</summary>
+/// <summary>The phase of an attempt in its executor's ledger. The values are a wire contract, so only append new ones.</summary>
 public enum LedgerPhase
 {
     Armed = 1,
@@ -79,9 +79,9 @@ public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset
     public bool Adopted { get; init; }
 }
 
-/// <summary>One attempt as the history keeps it. A later record of the same attempt replaces an earlier one that knew no more.</summary>
-/// <param name="Output">What the work wrote, head and tail where it was longer than the cap.</param>
-/// <param name="OutputCut">Bytes left out between head and tail.</param>
+/// <summary>An attempt as stored in the history. A later record of the same attempt replaces an earlier one, unless that has more information.</summary>
+/// <param name="Output">The work's output. Only its head and tail are kept if it exceeded the limit.</param>
+/// <param name="OutputCut">The number of bytes omitted between head and tail.</param>
 public sealed record AttemptRecord(
     AttemptId Id,
     Trigger Trigger,
@@ -93,16 +93,16 @@ public sealed record AttemptRecord(
 {
     private readonly CompactInstant toStartAt, plannedAt;
 
-    /// <summary>When it was to start, as <see cref="ArmedAttempt.ToStartAt"/>; null: that is not known.</summary>
+    /// <summary>The expected start time (<see cref="ArmedAttempt.ToStartAt"/>), or null if unknown.</summary>
     public DateTimeOffset? ToStartAt { get => toStartAt.Value; init => toStartAt = new(value); }
 
-    /// <summary>When the scheduler chose the node; null: that is not known.</summary>
+    /// <summary>When the scheduler chose the node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get => plannedAt.Value; init => plannedAt = new(value); }
 
-    /// <summary>What the run was asked for with; null: nothing, or that is not known.</summary>
+    /// <summary>The options of a manual run. Null if there were none or they are unknown.</summary>
     public RunRequest? Request { get; init; }
 
-    /// <param name="why">Added to its reason, if it had output.</param>
+    /// <param name="why">Appended to the result's reason if the record had output.</param>
     public AttemptRecord WithoutOutput(string why) => Output.Length == 0 ? this : this with
     {
         Result = Result with { Reason = Result.Reason.Length > 0 ? $"{Result.Reason}; {why}" : why },
@@ -111,10 +111,7 @@ public sealed record AttemptRecord(
     };
 }
 
-/// <summary>
-/// Due times of a job that were skipped for one reason: all that <paramref name="Schedule"/> yields after <paramref name="After"/> and
-/// through <paramref name="Through"/>. The schedule is kept, since the job may have another one by the time somebody asks.
-/// </summary>
+/// <summary>A range of due times that were skipped for one reason: all that <paramref name="Schedule"/> yields after <paramref name="After"/>, up to and including <paramref name="Through"/>. The schedule is stored because the job's may change later.</summary>
 public sealed record SkipRecord(
     JobId Job,
     DateTimeOffset After,
@@ -127,6 +124,6 @@ public sealed record SkipRecord(
     /// <summary>As in <see cref="AccountingEntry.Suffix"/>.</summary>
     public string Suffix { get; init; } = "";
 
-    /// <summary>How much of its history the job keeps; null: that is not known.</summary>
+    /// <summary>The job's history retention, or null if unknown.</summary>
     public HistoryPolicy? Keep { get; init; }
 }

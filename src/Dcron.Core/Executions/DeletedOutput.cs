@@ -3,6 +3,6 @@ using System.Collections.Immutable;
 namespace Dcron.Core.Executions;
 
 /// <summary>The result of deleting output.</summary>
-/// <param name="Executions">How many had any.</param>
+/// <param name="Executions">The number of executions that had output.</param>
 /// <param name="Running">Executions that will still record output. Repeat the request when they have ended.</param>
 public sealed record DeletedOutput(int Executions, ImmutableArray<ExecutionId> Running);

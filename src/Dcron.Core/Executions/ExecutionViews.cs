@@ -3,10 +3,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Executions;
 
-/// <summary>Makes what the history and the scheduler know of an execution into what is shown.</summary>
+/// <summary>Builds execution views from the history and the scheduler's state.</summary>
 public static class ExecutionViews
 {
-    /// <summary>An execution that has ended: its outcome and reason are those of the attempt that decided.</summary>
+    /// <summary>The view of a finished execution. Its outcome and reason come from the deciding attempt.</summary>
     public static ExecutionView Of(RecordedExecution recorded, bool withOutput = true)
     {
         var decisive = Decisive(recorded);
@@ -19,7 +19,7 @@ public static class ExecutionViews
         };
     }
 
-    /// <summary>An execution that is open, as the scheduler knows it, with what is recorded of its earlier attempts.</summary>
+    /// <summary>The view of an unfinished execution, merged with the records of its earlier attempts.</summary>
     public static ExecutionView Of(ExecutionView open, RecordedExecution? recorded, bool withOutput = true)
     {
         var ended = (recorded?.Attempts ?? []).Where(a => !NeverHadNode(a)).ToDictionary(a => a.Id);
@@ -27,8 +27,8 @@ public static class ExecutionViews
         return open with { Attempts = Ordered(attempts.Concat(ended.Values.Select(a => Of(a, withOutput)))) };
     }
 
-    /// <summary>The same with what its nodes say of attempts that should have started by now.</summary>
-    /// <param name="waitReasons">By node: why the job gets no slot there. For other nodes their load has to do.</param>
+    /// <summary>Adds the nodes' explanations to attempts that should have started by now.</summary>
+    /// <param name="waitReasons">Why the job gets no slot, by node. For other nodes, the reason is derived from their load.</param>
     public static ExecutionView WithQueues(
         ExecutionView open, IReadOnlyList<NodeView> nodes, DateTimeOffset now, IReadOnlyDictionary<string, string>? waitReasons = null)
     {
@@ -60,7 +60,7 @@ public static class ExecutionViews
         return recorded.Attempts.First(a => a.Id.Node == node && a.Id.Number == number);
     }
 
-    // That it was skipped at first says nothing any more where it has run for its due time since.
+    // Drop an initial skip if the due time was run later.
     private static IEnumerable<AttemptRecord> Made(RecordedExecution recorded) =>
         recorded.Attempts.All(NeverHadNode) ? recorded.Attempts : recorded.Attempts.Where(a => !NeverHadNode(a));
 

@@ -1,9 +1,6 @@
 namespace Dcron.Core.Executions;
 
-/// <summary>
-/// An attempt that its node's own settings forbid. It is a failure whose reason says so, and no outcome of its own, which stores, clients and
-/// nodes of earlier releases could not read.
-/// </summary>
+/// <summary>Describes an attempt that its node's settings forbid. It is a failure with a special reason, because older stores, clients and nodes could not read a new outcome.</summary>
 public static class NotAllowed
 {
     public static string Reason(string node, string rule) => $"{StoredReason.NotAllowedPrefix}{node}: {rule}";

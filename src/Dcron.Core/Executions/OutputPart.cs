@@ -1,8 +1,8 @@
 namespace Dcron.Core.Executions;
 
-/// <summary>A part of what an attempt wrote.</summary>
-/// <param name="Offset">Where it begins, in bytes since the attempt began to write.</param>
-/// <param name="Text">Whole characters. What is no text is shown as in recorded output.</param>
-/// <param name="Next">Where the next part begins: who reads on later asks from there.</param>
-/// <param name="Skipped">Bytes right before this part that are not kept; 0: none are missing.</param>
+/// <summary>A contiguous part of an attempt's output.</summary>
+/// <param name="Offset">The byte offset of this part in the attempt's output.</param>
+/// <param name="Text">Whole characters only. Non-text bytes are shown as in recorded output.</param>
+/// <param name="Next">The offset from which to request the next part.</param>
+/// <param name="Skipped">The number of bytes directly before this part that were not kept.</param>
 public sealed record OutputPart(long Offset, string Text, long Next, long Skipped);

@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Dcron.Core.Executions;
 
-/// <summary>Recorded output, read from a byte of what the attempt once wrote. Pure.</summary>
+/// <summary>Reads recorded output by byte offsets in the attempt's original output.</summary>
 public static class RecordedOutput
 {
-    /// <summary>The line that stands for what is left out between head and tail.</summary>
+    /// <summary>The marker line that replaces the omitted bytes between head and tail.</summary>
     public static string CutLine(long bytes) => string.Create(CultureInfo.InvariantCulture, $"\n{OutputNotes.Cut}{bytes} bytes cut ...]\n");
 
-    /// <summary>What is recorded from that byte on: nothing, one part, or head and tail.</summary>
-    /// <param name="cut">Bytes that the recorded text says are cut; 0: none are.</param>
+    /// <summary>The recorded output from an offset on: nothing, one part, or head and tail.</summary>
+    /// <param name="cut">The number of bytes omitted from the recorded text.</param>
     public static IEnumerable<OutputPart> Read(string text, long cut, long offset)
     {
         var line = CutLine(cut);
@@ -45,6 +45,6 @@ public static class RecordedOutput
         return length;
     }
 
-    // The picture of a control character stands for that one byte.
+    // A Unicode control picture replaces a single control byte of the original output.
     private static int LengthOf(Rune rune) => rune.Value is (>= 0x2400 and < 0x2420) or 0x2421 ? 1 : rune.Utf8SequenceLength;
 }

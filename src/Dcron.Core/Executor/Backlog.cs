@@ -23,7 +23,7 @@ internal sealed class Backlog
 
     public void Remove(LedgerItem item) => items.Remove(item);
 
-    /// <summary>Takes the oldest attempt to start it. True: the next one must wait for <see cref="StartInterval"/>.</summary>
+    /// <summary>Removes the oldest attempt so that it can start. Returns true if the next one must wait for <see cref="StartInterval"/>.</summary>
     public bool TakeFirst(DateTimeOffset now, out LedgerItem item)
     {
         item = items[0];
@@ -31,10 +31,7 @@ internal sealed class Backlog
         return items.Count > 0 && Accumulates(item) && now - item.Attempt.ToStartAt > PacedAfter;
     }
 
-    /// <summary>
-    /// What to skip while the job is blocked. The latest misfire stays for now: as long as it is open, the scheduler can see for how long
-    /// the job has not started.
-    /// </summary>
+    /// <summary>The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can see how long the job has not started.</summary>
     public List<(LedgerItem Item, string Why)> Overflow(DateTimeOffset now)
     {
         var skipped = items.Where(item => IsMisfire(item, now)).SkipLast(1).Select(item => (item, TooLate)).ToList();
@@ -44,10 +41,7 @@ internal sealed class Backlog
         return [.. skipped, .. oldest.Select(item => (item, $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait"))];
     }
 
-    /// <summary>
-    /// What to skip when the job gets a slot again; null: nothing. A job that runs nothing here keeps its latest due time however late it
-    /// is: that is no backlog, only a queue of different jobs. Runs that somebody asked for, and retries, are never skipped.
-    /// </summary>
+    /// <summary>The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing running here keeps its latest due time, however late, because it was only queued behind other jobs. Requested runs and retries are never skipped.</summary>
     public List<(LedgerItem Item, string Why)>? Misfires(DateTimeOffset now, bool jobIsRunning)
     {
         if (!IsMisfire(First, now)) return null;
@@ -66,7 +60,7 @@ internal sealed class Backlog
     private static bool IsMisfire(LedgerItem item, DateTimeOffset now) =>
         item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ToStartAt - attempt.StartAt;
 
-    // Policies skip and latest grant a frequent job only the misfire threshold. Once its wait is a misfire, that minute is not kept either.
+    // Under the policies skip and latest, a frequent job's deadline is the misfire threshold. Once its backlog misfires, even attempts within that threshold are skipped.
     private static bool WantsNoCatchUp(LedgerItem item) => item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
 
     // Only these keep arriving while a job hangs. Catch-ups, backfills and manual runs are bounded by the scheduler.

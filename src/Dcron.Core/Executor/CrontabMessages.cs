@@ -9,20 +9,20 @@ namespace Dcron.Core.Executor;
 /// Executor to scheduler: the state of its watched crontabs. The node waits for the <see cref="CrontabOrders"/> of one report before it sends
 /// the next. Both carry whole states, so a lost message is repaired by the next exchange.
 /// </summary>
-/// <param name="Session">Of the latest <see cref="Hello"/>.</param>
+/// <param name="Session">The session of the latest <see cref="Hello"/>.</param>
 /// <param name="Clock">The node's time.</param>
 public sealed record CrontabReport(long Term, Incarnation From, long Session, long Number, DateTimeOffset Clock, LocalResults Results) : ExecutorMessage
 {
-    /// <summary>Null: unchanged in this session.</summary>
+    /// <summary>Null if unchanged in this session.</summary>
     public CrontabDeclaration? Declaration { get; init; }
 
-    /// <summary>No older results are left, and these include every unfinished execution.</summary>
+    /// <summary>Whether no older results remain, and these include every unfinished execution.</summary>
     public bool IsComplete { get; init; }
 
-    /// <summary>The node's clock is far behind <see cref="Clock"/>, so no plain line runs until it gets there.</summary>
+    /// <summary>Whether the system clock is far behind <see cref="Clock"/>. No per-node line runs until it catches up.</summary>
     public bool IsClockSetBack { get; init; }
 
-    /// <summary>The plain lines whose pause is on the node's disk.</summary>
+    /// <summary>The per-node lines whose pause is saved on the node's disk.</summary>
     public ImmutableArray<JobId> Paused { get; init; } = [];
 }
 
@@ -34,19 +34,19 @@ public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine
 }
 
 /// <param name="Since">The node reports no earlier due time.</param>
-/// <param name="Pause">Its pause on the node. A new job inherits it, so that neither an empty store nor a renamed file resumes anything.</param>
+/// <param name="Pause">The line's pause on the node. A new job inherits it, so that neither an empty store nor a renamed file resumes the line.</param>
 public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null);
 
 /// <summary>Scheduler to executor: the answer to the <see cref="CrontabReport"/> with this number.</summary>
 public sealed record CrontabOrders(long Term, Incarnation To, long Number) : ExecutorMessage
 {
-    /// <summary>Nothing but <see cref="Problems"/> counts, and the node is to declare its lines again.</summary>
+    /// <summary>If true, only <see cref="Problems"/> is valid, and the node must declare its lines again.</summary>
     public bool IsRejected { get; init; }
 
     /// <summary>The results are durable, and the node may drop them.</summary>
     public bool IsRecorded { get; init; }
 
-    /// <summary>All paused plain lines, and the once lines with a pause of their own. The others are resumed.</summary>
+    /// <summary>All paused per-node lines, and the once lines with a pause of their own. All others are resumed.</summary>
     public ImmutableArray<LinePause> Pauses { get; init; } = [];
 
     /// <summary>Manual runs to start, and executions to kill.</summary>
@@ -54,7 +54,7 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
 
     public ImmutableArray<DuplicateLine> Duplicates { get; init; } = [];
 
-    /// <summary>A new scheduler has not heard from all nodes yet, so <see cref="Duplicates"/> does not count.</summary>
+    /// <summary>If true, a new scheduler lacks reports from some nodes, so <see cref="Duplicates"/> must be ignored.</summary>
     public bool IsProvisional { get; init; }
 
     /// <summary>An operator has confirmed that the node's clock is correct.</summary>

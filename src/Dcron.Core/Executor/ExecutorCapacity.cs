@@ -1,10 +1,7 @@
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// How many attempts an executor runs at once, and how many slots an attempt must leave free. The more its job or its HTTP host already
-/// holds, the more it must leave. So hung work stops growing before the executor is full, and other jobs still find a slot.
-/// </summary>
-/// <param name="Reserve">The most that a job, or a host, must leave free.</param>
+/// <summary>An executor's slot limit, and the number of slots that an attempt must leave free. The reserve grows with the slots that its job or HTTP host already holds, so hung work cannot fill the executor and starve other jobs.</summary>
+/// <param name="Reserve">The maximum number of slots that a job or a host must leave free.</param>
 /// <param name="SoleJobMayUseAll">The reserve does not apply while a single job holds every slot in use.</param>
 public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUseAll)
 {
@@ -12,10 +9,10 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
 
     public const int DefaultRequestLimit = 2000;
 
-    /// <summary>File descriptors left to the node itself: stores, API connections, and assemblies that load late.</summary>
+    /// <summary>File descriptors reserved for the node itself: stores, API connections, and assemblies that load late.</summary>
     public const int ReservedFiles = 128;
 
-    /// <summary>The most that a command keeps open: pipes for stdin, stdout and stderr.</summary>
+    /// <summary>The maximum descriptors per command: pipes for stdin, stdout and stderr.</summary>
     public const int FilesPerAttempt = 3;
 
     /// <summary>A connection, and a name lookup or an output file.</summary>
@@ -26,10 +23,10 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     /// <summary>The open file limit of the process if it lowers <see cref="Limit"/>; otherwise null.</summary>
     public long? OpenFileLimit { get; init; }
 
-    /// <summary>Separate slots for <see cref="SlotPool.Requests"/>; null: all work shares these.</summary>
+    /// <summary>Separate slots for <see cref="SlotPool.Requests"/>, or null if all work shares one pool.</summary>
     public ExecutorCapacity? Requests { get; init; }
 
-    /// <summary>The limit of <see cref="RecentStarts"/>; null: none.</summary>
+    /// <summary>The maximum number of <see cref="RecentStarts"/>, or null for no limit.</summary>
     public int? RecentLimit { get; init; }
 
     /// <summary>The descriptors that the attempts need when every slot is in use.</summary>
@@ -37,9 +34,9 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
 
     public static long FilesFor(int commands, int requests) => ((long)commands * FilesPerAttempt) + ((long)requests * FilesPerRequest);
 
-    /// <param name="isConfigured">The operator chose <paramref name="maxRunning"/>: it counts all work, and one job can use all of it.</param>
-    /// <param name="reserved">Null: a fifth of the limit.</param>
-    /// <param name="files">Null: unknown, or too generous to matter.</param>
+    /// <param name="isConfigured">Whether the operator set <paramref name="maxRunning"/>. It then covers all work, and one job can use all of it.</param>
+    /// <param name="reserved">The number of reserved slots, or null for a fifth of the limit.</param>
+    /// <param name="files">Null if the open file limit is unknown or too high to matter.</param>
     public static ExecutorCapacity Of(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
     {
         var spare = files is { } f ? f.Limit - f.Open - ReservedFiles : long.MaxValue;
@@ -64,7 +61,7 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     /// <summary>Slots that a job must leave free when it already holds <paramref name="held"/>. Half the reserve is for first attempts only.</summary>
     public int ReserveForJob(int held) => held == 0 ? 0 : Math.Min(Reserve, (Reserve / 2) + held);
 
-    /// <summary>The same for a host, added to the job's part. A few requests are exempt, so that a burst of commands cannot lock a host out.</summary>
+    /// <summary>The additional slots that a host must leave free. A few requests are exempt, so that a burst of commands cannot lock a host out.</summary>
     public int ReserveForHost(int held) => held < Reserve / 10 ? 0 : ReserveForJob(held);
 }
 

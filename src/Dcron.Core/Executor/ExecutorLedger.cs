@@ -3,18 +3,15 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// What one executor process holds: attempts armed, running, and ended but not acknowledged. Not thread-safe, and free of clocks and
-/// I/O: the actor around it brings the time. An attempt is forgotten only when the scheduler and the history both have it.
-/// </summary>
+/// <summary>The attempts of one executor process: armed, running, or finished but unacknowledged. An attempt is removed only after both the scheduler and the history acknowledge it. The ledger is not thread-safe and does no I/O. Its actor supplies the time.</summary>
 public sealed class ExecutorLedger
 {
     private readonly LedgerItems items = new();
-    // Most of what is armed starts on the same whole seconds: a queue of instants, and for each its attempts in the order of their arming.
+    // Most attempts start on the same whole seconds, so this queues distinct start times, each with its attempts in arming order.
     private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> instants = new();
     private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> byStart = [];
 
-    // In the order of their ends. What the scheduler has acknowledged is taken out when the rest is asked for.
+    // In order of completion. Items that the scheduler has acknowledged are removed lazily.
     private readonly List<LedgerItem> ended = [];
     private readonly OverlapLines lines;
     private readonly ExecutorSlots slots = new("slot"), requests = new("request slot");
@@ -23,14 +20,14 @@ public sealed class ExecutorLedger
 
     public ExecutorLedger() => lines = new OverlapLines(items, Enqueue);
 
-    /// <summary>The highest term heard of; orders of a lower one are refused.</summary>
+    /// <summary>The highest term seen. Orders with a lower term are rejected.</summary>
     public long Term { get; private set; }
 
     public int Armed { get; private set; }
 
     public int Running { get; private set; }
 
-    /// <summary>Unlimited until it is set. Lowering it ends nothing that runs.</summary>
+    /// <summary>Unlimited by default. Lowering it does not stop running attempts.</summary>
     public ExecutorCapacity Capacity { get => slots.Capacity; set => (slots.Capacity, requests.Capacity) = (value, value.Requests ?? value); }
 
     /// <summary>No-ops and unsupervised orphans hold no slot.</summary>
@@ -39,17 +36,17 @@ public sealed class ExecutorLedger
     /// <summary>The part of <see cref="SlotsInUse"/> that is in <see cref="ExecutorCapacity.Requests"/>.</summary>
     public int RequestSlotsInUse => requests.InUse;
 
-    /// <summary>How many due attempts <see cref="TakeNext"/> has found no slot for.</summary>
+    /// <summary>The number of due attempts that are waiting for a slot.</summary>
     public int AwaitingSlot => slots.Waiting + requests.Waiting;
 
-    /// <summary>Armed attempts whose time came between two instants, and which by the second are too late for their job.</summary>
+    /// <summary>Armed attempts that were to start after the given instant and have passed their start deadline.</summary>
     public IReadOnlyList<ArmedAttempt> Missed(DateTimeOffset after, DateTimeOffset now) =>
         [.. items.All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now).Select(e => e.Attempt)];
 
-    /// <summary>How many armed attempts are past their time and wait for another one of their job to end.</summary>
+    /// <summary>The number of due attempts that are waiting for another attempt of their job to end.</summary>
     public int Held => lines.Held;
 
-    /// <summary>False: an old scheduler speaks; do nothing of what it says.</summary>
+    /// <summary>Records the term. Returns false if it is stale, in which case the message must be ignored.</summary>
     public bool Accept(long term)
     {
         if (term < Term) return false;
@@ -57,7 +54,7 @@ public sealed class ExecutorLedger
         return true;
     }
 
-    /// <summary>Holds an attempt until its time. An attempt that is known already, in whatever phase, is not taken again.</summary>
+    /// <summary>Holds an attempt until its start time. Returns false if the attempt is already known, in any phase.</summary>
     public bool Arm(ArmedAttempt attempt)
     {
         if (items.Find(attempt.Id) is not null) return false;
@@ -69,8 +66,8 @@ public sealed class ExecutorLedger
         return true;
     }
 
-    /// <summary>Takes over what an earlier process of this node had started: it counts as running until it is finished.</summary>
-    /// <param name="supervised">A shim still supervises it: it is reported as adopted and holds a slot, even beyond the capacity.</param>
+    /// <summary>Takes over an attempt that an earlier process of this node started. It counts as running until it is finished.</summary>
+    /// <param name="supervised">Whether a shim still supervises the attempt. If so, it is reported as adopted and holds a slot, even beyond the capacity.</param>
     public void Adopt(ArmedAttempt attempt, DateTimeOffset startedAt, bool supervised = false)
     {
         var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt, Adopted = supervised };
@@ -80,7 +77,7 @@ public sealed class ExecutorLedger
         Running++;
     }
 
-    /// <summary>Gives up an attempt that has not started; what is not known here has not started here.</summary>
+    /// <summary>Revokes an attempt unless it has started. An unknown attempt counts as not started.</summary>
     public Report Disarm(AttemptId id, long revocation)
     {
         if (items.Find(id) is { } given)
@@ -95,7 +92,7 @@ public sealed class ExecutorLedger
         return new Report.Disarmed(id, revocation);
     }
 
-    /// <summary>When <see cref="TakeNext"/> is to be called again; null: not before something is armed or ends.</summary>
+    /// <summary>When to call <see cref="TakeNext"/> again. Null until an attempt is armed or ends.</summary>
     public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.Next, requests.Next);
 
     private DateTimeOffset? NextDue
@@ -114,20 +111,17 @@ public sealed class ExecutorLedger
         }
     }
 
-    /// <summary>When <see cref="Decide"/> has something to decide; null: not before something else happens.</summary>
+    /// <summary>When to call <see cref="Decide"/> again. Null if no decision is pending.</summary>
     public DateTimeOffset? NextDecision => lines.Next;
 
-    /// <summary>
-    /// Takes the overlap decision for every attempt whose time has come, and for those that wait and may have their turn. What may start
-    /// is then given out by <see cref="TakeNext"/>; what is returned is to be ended, whether it runs or is armed.
-    /// </summary>
+    /// <summary>Applies the overlap policy to due and waiting attempts. Those that may start become available from <see cref="TakeNext"/>. The caller must end the returned attempts, whether running or armed.</summary>
     public IReadOnlyList<OverlapEnd> Decide(DateTimeOffset now) => lines.Decide(now);
 
-    /// <summary>How many armed attempts are past their time: they wait for a warrant, for room or for their turn.</summary>
+    /// <summary>The number of due attempts that are waiting for an execution lease, a slot or another execution.</summary>
     public int Waiting(DateTimeOffset now) =>
         NextDue <= now || Held > 0 ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : AwaitingSlot;
 
-    /// <summary>The next attempt whose time has come and that gets a slot, now running; null: none. Call <see cref="TakeSkipped"/> afterwards.</summary>
+    /// <summary>Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call <see cref="TakeSkipped"/> afterwards.</summary>
     public DueStart? TakeNext(DateTimeOffset now)
     {
         while (NextDue is { } next && next <= now)
@@ -150,7 +144,7 @@ public sealed class ExecutorLedger
     public IReadOnlyList<SkippedAttempt> TakeSkipped() =>
         requests.TakeSkipped() is { Count: > 0 } some ? [.. slots.TakeSkipped(), .. some] : slots.TakeSkipped();
 
-    /// <summary>Why the job's due attempts get no slot; null: none of them waits for one.</summary>
+    /// <summary>Why the job's due attempts get no slot, or null if none is waiting for one.</summary>
     public string? WaitReason(JobId job, string node) => slots.WaitReason(job, node) ?? requests.WaitReason(job, node);
 
     private ExecutorSlots SlotsOf(LedgerItem item) => Capacity.Requests is not null && SlotPools.Of(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
@@ -164,10 +158,9 @@ public sealed class ExecutorLedger
         return new DueStart(item.Attempt, now);
     }
 
-    /// <summary>When a running attempt was started.</summary>
     public DateTimeOffset StartedAt(AttemptId id) => Known(id).StartedAt!.Value;
 
-    /// <summary>An attempt has ended, having run or not.</summary>
+    /// <summary>Records an attempt's result, whether or not it ran.</summary>
     public void Finish(AttemptId id, AttemptResult result)
     {
         var item = Known(id);
@@ -187,7 +180,7 @@ public sealed class ExecutorLedger
 
     public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
 
-    /// <summary>True: with this both have it, and it is forgotten here.</summary>
+    /// <summary>Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged, which removes the attempt.</summary>
     public bool AcknowledgedByScheduler(AttemptId id) =>
         items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: true, history: false);
 
@@ -202,13 +195,13 @@ public sealed class ExecutorLedger
         return [.. ended.Where(item => item.Result!.FinishedAt < endedBefore).Select(item => new Report.Finished(item.Attempt.Id, item.Result!))];
     }
 
-    /// <summary>Nothing runs, and nothing that ended is still to be acknowledged by anyone.</summary>
+    /// <summary>Whether nothing is running and all results have been acknowledged.</summary>
     public bool IsQuiet => Running == 0 && items.Count == Armed;
 
     public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.Adopted });
 
-    /// <summary>What has not ended here: what runs first, then the rest in the order of its time.</summary>
-    /// <param name="job">Null: of all jobs.</param>
+    /// <summary>The unfinished attempts: running ones first, then the rest by start time.</summary>
+    /// <param name="job">Null for all jobs.</param>
     public IEnumerable<AttemptView> Unfinished(DateTimeOffset now, JobId? job = null) => (job is { } one ? items.Of(one) : items.All)
         .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
         .Select(e => new AttemptView(e.Attempt.Id, StateOf(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
@@ -238,7 +231,7 @@ public sealed class ExecutorLedger
         if (scheduler) lines.Changed(item);
         if (item is not { SchedulerHasIt: true, HistoryHasIt: true }) return false;
         Remove(item);
-        // The item is old by now, and until the collector looks at old objects it would keep the young result alive.
+        // The item is in an old GC generation by now, and would keep the young result alive until that generation is collected.
         item.Result = null;
         return true;
     }
@@ -255,5 +248,5 @@ public sealed class ExecutorLedger
 /// <summary>An attempt that starts now.</summary>
 public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset At);
 
-/// <summary>An attempt that the overlap policy of its job ends: one that may not start, or one that has to make room.</summary>
+/// <summary>An attempt that its job's overlap policy skips or replaces.</summary>
 public readonly record struct OverlapEnd(ArmedAttempt Attempt, Outcome Outcome, string Reason);

@@ -3,11 +3,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// One pool of executor slots, and the due attempts that wait for one. A free slot goes to the attempt that must leave the least free
-/// (<see cref="ExecutorCapacity"/>), then to the job that holds the fewest, then to the earliest. Waiting jobs are sorted within their host,
-/// and hosts by their first job, so that a start costs O(log n) even when thousands of jobs wait for one host.
-/// </summary>
+/// <summary>One pool of executor slots, with the due attempts that wait for one. A free slot goes to the attempt with the smallest reserve (<see cref="ExecutorCapacity"/>), then to the job with the fewest slots, then to the earliest. Waiting jobs are sorted within their host, and hosts by their first job, so a start costs O(log n) even when thousands of jobs wait for one host.</summary>
 internal sealed class ExecutorSlots
 {
     private readonly Dictionary<JobId, JobShare> jobs = [];
@@ -21,7 +17,7 @@ internal sealed class ExecutorSlots
     private int holders;
     private long sequence;
 
-    /// <param name="slotName">What <see cref="WaitReason"/> calls one of them.</param>
+    /// <param name="slotName">The term for a slot in the messages of <see cref="WaitReason"/>.</param>
     public ExecutorSlots(string slotName) => (this.slotName, noHost) = (slotName, new HostShare(this, null));
 
     public ExecutorCapacity Capacity
@@ -39,18 +35,18 @@ internal sealed class ExecutorSlots
 
     public int Waiting { get; private set; }
 
-    /// <summary>When <see cref="Take"/> may have something; null: not before a slot is released.</summary>
+    /// <summary>When to call <see cref="Take"/> again. Null until a slot is released.</summary>
     public DateTimeOffset? Next => Instants.Earliest(
         ready.Min is { } host && Admits(host.Rank.Reserve) ? IsRamping ? recent.NextExpiry : DateTimeOffset.MinValue : null,
         paced.TryPeek(out var job) ? job.PacedUntil : null);
 
     private bool IsRamping => recent.Count >= Capacity.RecentLimit;
 
-    /// <summary>An attempt is due. True: it starts now. False: it waits until <see cref="Take"/> returns it.</summary>
+    /// <summary>Requests a slot for a due attempt. Returns true if it starts now. Otherwise it waits until <see cref="Take"/> returns it.</summary>
     public bool Request(LedgerItem item)
     {
         var name = item.Attempt.Id.Execution.Job;
-        // A no-op holds no slot, so it takes nothing from those who wait. This is the hot path, and allocates nothing.
+        // A no-op holds no slot, so it cannot delay waiting attempts. This is the hot path, and allocates nothing.
         if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (Waiting == 0 || !jobs.ContainsKey(name))) return true;
 
         var job = Register(item);
@@ -71,10 +67,10 @@ internal sealed class ExecutorSlots
     /// <summary>Gives a slot to an attempt that already runs, whether or not one is free.</summary>
     public void Occupy(LedgerItem item) => Grant(item, Register(item));
 
-    /// <summary>The waiting attempt that starts now; null: none may.</summary>
+    /// <summary>Grants a slot to the next waiting attempt and returns it. Null if none may start now.</summary>
     public LedgerItem? Take(DateTimeOffset now)
     {
-        // The second condition is a clock that was set back.
+        // The second condition handles a clock that was set back.
         while (paced.TryPeek(out var next) && (next.PacedUntil <= now || next.PacedUntil > now + Backlog.StartInterval))
         {
             paced.Dequeue().PacedUntil = null;
@@ -92,7 +88,7 @@ internal sealed class ExecutorSlots
         return null;
     }
 
-    /// <summary>An attempt has ended or was disarmed: it gives up its slot or its place in the queue, if it has either.</summary>
+    /// <summary>Frees the slot or queue position of an attempt that has ended or was disarmed.</summary>
     public void Release(LedgerItem item)
     {
         if (item.Host is not { } host) return;
@@ -130,7 +126,7 @@ internal sealed class ExecutorSlots
         return taken;
     }
 
-    /// <summary>Null: no attempt of the job waits for a slot.</summary>
+    /// <summary>Null if no attempt of the job is waiting for a slot.</summary>
     public string? WaitReason(JobId name, string node)
     {
         if (jobs.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job) return null;
@@ -208,7 +204,7 @@ internal sealed class ExecutorSlots
         return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(this, name);
     }
 
-    // A sorted set finds an element by its rank, so a rank changes only while the element is outside.
+    // A sorted set locates elements by rank, so remove an element before changing its rank.
     private void Sort(JobShare job)
     {
         var before = job.SortedIn;
@@ -238,5 +234,5 @@ internal sealed class ExecutorSlots
     }
 }
 
-/// <summary>An attempt that waited too long for a slot, and is to end as skipped.</summary>
+/// <summary>An attempt that waited too long for a slot and must be finished as skipped.</summary>
 public readonly record struct SkippedAttempt(ArmedAttempt Attempt, string Reason);

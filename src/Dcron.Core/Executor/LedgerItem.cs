@@ -2,14 +2,14 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>One attempt in an executor's ledger, and its place among those of its job.</summary>
+/// <summary>An attempt in an executor's ledger, linked to the other attempts of its job.</summary>
 internal sealed class LedgerItem(ArmedAttempt attempt)
 {
     private CompactInstant startedAt;
 
     public ArmedAttempt Attempt { get; private set; } = attempt;
 
-    /// <summary>Null: given up before it started.</summary>
+    /// <summary>Null if the attempt was disarmed before it started.</summary>
     public LedgerPhase? Phase { get; set; } = LedgerPhase.Armed;
 
     public DateTimeOffset? StartedAt { get => startedAt.Value; set => startedAt = new(value); }
@@ -20,10 +20,9 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
     /// <inheritdoc cref="LedgerEntry.Adopted"/>
     public bool Adopted { get; init; }
 
-    /// <summary>How it stands with the overlap policy of its job.</summary>
     public Turn Turn { get; set; }
 
-    /// <summary>It has waited for another one of its job, and may start now.</summary>
+    /// <summary>Records when the wait for another attempt of the job ended.</summary>
     public void GetTurn(DateTimeOffset now) => Attempt = Attempt with { TurnAt = now };
 
     /// <summary>Set while it holds a slot or waits for one.</summary>
@@ -31,27 +30,27 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 
     public bool AwaitsSlot { get; set; }
 
-    /// <summary>It counts among the <see cref="RecentStarts"/>.</summary>
+    /// <summary>Whether the attempt is counted in <see cref="RecentStarts"/>.</summary>
     public bool IsRecent { get; set; }
 
-    /// <summary>The others of its job, in the order of their arming.</summary>
+    /// <summary>The job's previous attempt in arming order.</summary>
     public LedgerItem? Earlier { get; set; }
 
     public LedgerItem? Later { get; set; }
 }
 
-/// <summary>How an armed attempt stands with the overlap policy of its job.</summary>
+/// <summary>The state of an armed attempt under its job's overlap policy.</summary>
 internal enum Turn
 {
-    /// <summary>Its time has not come, or its policy is to allow overlap.</summary>
+    /// <summary>It is not due yet, or its policy allows overlap.</summary>
     Undecided,
 
     /// <summary>It waits for another attempt of its job.</summary>
     Held,
 
-    /// <summary>It starts as soon as there are a warrant and room.</summary>
+    /// <summary>It starts as soon as the executor has an execution lease and a free slot.</summary>
     Cleared,
 
-    /// <summary>It is to end, and has been told to.</summary>
+    /// <summary>It is being skipped or cancelled.</summary>
     Ending,
 }

@@ -2,10 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The attempts of a ledger, those of each job chained in the order of their arming. What is looked for is nearly always the first of its
-/// job, or later than all: so it is found without a table of all attempts, in which each look would miss the processor's cache.
-/// </summary>
+/// <summary>A ledger's attempts, as one linked list per job in arming order. A lookup nearly always finds the job's first attempt, or asks for one newer than all. This avoids a table of all attempts, whose lookups would miss the CPU cache.</summary>
 internal sealed class LedgerItems
 {
     private readonly Dictionary<JobId, (LedgerItem First, LedgerItem Last, long LatestDue)> chains = [];
@@ -31,7 +28,7 @@ internal sealed class LedgerItems
     public LedgerItem? Find(AttemptId id)
     {
         if (!chains.TryGetValue(id.Execution.Job, out var chain) || id.Execution.Due.UtcTicks > chain.LatestDue) return null;
-        // From both ends: while the history is away, all that it lacks stands before what runs.
+        // Search from both ends: while the history is unavailable, unrecorded attempts pile up before the running ones.
         for (var (early, late) = (chain.First, chain.Last); ; (early, late) = (early.Later!, late.Earlier!))
         {
             if (early.Attempt.Id == id) return early;

@@ -3,11 +3,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The overlap decision of an executor: per job, the attempts that its ledger holds. A job is busy while one of its attempts runs or is
-/// about to, while the scheduler has not answered a failure that it may try again, and while a retry is armed.
-/// </summary>
-/// <param name="clear">Takes what may start.</param>
+/// <summary>Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start, while a retryable failure awaits the scheduler's response, and while a retry is armed.</summary>
+/// <param name="clear">Called for each attempt that may start.</param>
 internal sealed class OverlapLines(LedgerItems items, Action<LedgerItem> clear)
 {
     private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecided = new();
@@ -35,11 +32,11 @@ internal sealed class OverlapLines(LedgerItems items, Action<LedgerItem> clear)
     public void Add(LedgerItem item)
     {
         if (item.Attempt.Overlap != OverlapPolicy.Allow) undecided.Enqueue(item, (item.Attempt.StartAt, ++number));
-        // A retry keeps from starting, or has to make room for, what waits.
+        // A retry either blocks the waiting attempts or is replaced by them, so re-evaluate the job.
         if (Held > 0 && IsRetry(item)) changed.Add(item.Attempt.Id.Execution.Job);
     }
 
-    /// <summary>It no longer stands where it did: whoever waits for it may have its turn.</summary>
+    /// <summary>Called when an attempt's state changes, so that attempts waiting for it are re-evaluated.</summary>
     public void Changed(LedgerItem item)
     {
         if (item.Turn == Turn.Held) LeaveHold(item, Turn.Ending);
@@ -137,7 +134,7 @@ internal sealed class OverlapLines(LedgerItems items, Action<LedgerItem> clear)
         }
     }
 
-    // What allows overlap, a run that was forced among others, is never decided upon.
+    // Attempts that allow overlap, such as forced runs, always stay undecided.
     private static bool IsAboutToStart(LedgerItem other, DateTimeOffset now) =>
         other.Turn == Turn.Cleared || (other.Attempt.Overlap == OverlapPolicy.Allow && other.Turn == Turn.Undecided && other.Attempt.StartAt <= now);
 

@@ -1,9 +1,6 @@
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The running attempts that started less than <see cref="Period"/> ago. Limiting these lets only slow requests use many slots. Fast ones
-/// would gain nothing from them, and each would open a connection of its own.
-/// </summary>
+/// <summary>The running attempts that started less than <see cref="Period"/> ago. Limiting their number lets only slow requests use many slots. Fast requests would gain nothing, and each would open its own connection.</summary>
 internal sealed class RecentStarts
 {
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
@@ -13,10 +10,10 @@ internal sealed class RecentStarts
 
     public int Count { get; private set; }
 
-    /// <summary>When <see cref="Expire"/> is to be called again.</summary>
+    /// <summary>When to call <see cref="Expire"/> again.</summary>
     public DateTimeOffset? NextExpiry => items.TryPeek(out var oldest) ? oldest.StartedAt + Period : null;
 
-    /// <summary>The ledger sets the item's start time before the next call of another member.</summary>
+    /// <summary>The ledger must set the item's start time before any other member is called.</summary>
     public void Add(LedgerItem item)
     {
         items.Enqueue(item);

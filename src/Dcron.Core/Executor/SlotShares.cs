@@ -13,8 +13,8 @@ internal sealed class JobShare(JobId name)
 }
 
 /// <summary>The slots that requests to one host and port hold, and the jobs whose next attempt goes there.</summary>
-/// <param name="slots">The pool that it is a share of.</param>
-/// <param name="name">Null for all work that is not an HTTP request.</param>
+/// <param name="slots">The pool that the slots belong to.</param>
+/// <param name="name">Null for work that is neither an HTTP request nor a crontab line.</param>
 internal sealed class HostShare(ExecutorSlots slots, string? name)
 {
     private static readonly Comparer<JobShare> ByRank = Comparer<JobShare>.Create((a, b) => a.Rank.CompareTo(b.Rank));
@@ -23,7 +23,7 @@ internal sealed class HostShare(ExecutorSlots slots, string? name)
     public string? Name => name;
     public int Held { get; set; }
 
-    /// <summary>Running and waiting.</summary>
+    /// <summary>The number of running and waiting attempts.</summary>
     public int Attempts { get; set; }
 
     public SortedSet<JobShare> Jobs { get; } = new(ByRank);

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Dcron.Core.Files;
 
-/// <summary>The one reader of text that people wrote into a file: UTF-8, or UTF-16 and UTF-32 with their marks. No byte is replaced or guessed at.</summary>
+/// <summary>Decodes user-written text files: UTF-8, or UTF-16 and UTF-32 with a byte order mark. Invalid bytes are never replaced or guessed.</summary>
 public static class FileText
 {
-    // UTF-32 first: its mark in little-endian begins with that of UTF-16.
+    // UTF-32 comes first, because its little-endian byte order mark starts with that of UTF-16.
     private static readonly Encoding[] Marked =
     [
         new UTF32Encoding(false, true, true), new UTF32Encoding(true, true, true),
@@ -13,8 +13,8 @@ public static class FileText
         new UnicodeEncoding(false, true, true), new UnicodeEncoding(true, true, true),
     ];
 
-    /// <summary>The text without its byte-order mark, each line ended by <c>\n</c>, whichever system it comes from.</summary>
-    /// <exception cref="UnreadableTextException">It is no text in any of these encodings; the message names the line and the remedy.</exception>
+    /// <summary>Decodes the text, removes its byte order mark, and normalizes line endings to <c>\n</c>.</summary>
+    /// <exception cref="UnreadableTextException">The bytes are not valid in a supported encoding. The message gives the line and a remedy.</exception>
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
         Encoding encoding = new UTF8Encoding(false, true);
@@ -39,13 +39,13 @@ public static class FileText
         }
     }
 
-    /// <summary>CRLF and a CR alone are line ends, as LF is.</summary>
+    /// <summary>Converts CRLF and lone CR line endings to LF.</summary>
     public static string WithLineFeeds(string text) =>
         text.Contains('\r') ? text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') : text;
 
     private static string WhyNul(ReadOnlySpan<byte> bytes)
     {
-        // Latin letters take every second byte only.
+        // In UTF-16, every second byte of Latin text is zero.
         var (even, odd) = (0, 0);
         for (var i = 0; i < bytes.Length; i++)
             if (bytes[i] == 0 && i % 2 == 0) even++;
@@ -75,5 +75,5 @@ public static class FileText
     }
 }
 
-/// <param name="why">What is wrong with the file, to follow its name; without a full stop.</param>
+/// <param name="why">The problem, phrased to follow the file's name, without a final period.</param>
 public sealed class UnreadableTextException(string why) : Exception(why);

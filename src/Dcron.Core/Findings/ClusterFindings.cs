@@ -1,9 +1,9 @@
 namespace Dcron.Core.Findings;
 
-/// <summary>Critical findings that readiness omits. The CLI also makes them, for a node whose release has no list of findings.</summary>
+/// <summary>Critical findings that the readiness check omits. The CLI also creates them for older nodes that report no findings.</summary>
 public static class ClusterFindings
 {
-    /// <summary>The author of the pause that a restore sets first and lifts last. It is stored, so every release uses this name.</summary>
+    /// <summary>The author of the pause that covers a whole restore. It is persisted, so it must never change.</summary>
     public const string Restorer = "backup restore";
 
     public static Finding NoExecutor { get; } = new(

@@ -13,10 +13,10 @@ public enum Severity
     Critical,
 }
 
-/// <summary>One result of a health check. Every status view renders these, and judges nothing itself.</summary>
-/// <param name="Check">A row of <c>dcron doctor</c>. Released names stay, as do released codes.</param>
+/// <summary>One result of a health check. Status views only render findings, and never evaluate health themselves.</summary>
+/// <param name="Check">The name of a <c>dcron doctor</c> row. Released check names and codes must not change.</param>
 /// <param name="Code">Identifies the condition, such as <c>line-inactive</c>.</param>
-/// <param name="Remedy">Empty if nothing needs doing, or if the cause says what.</param>
+/// <param name="Remedy">Empty if no action is needed, or if the cause already states it.</param>
 public sealed record Finding(string Check, string Code, Severity Severity, string Cause, string Remedy)
 {
     public const string Cluster = "cluster";
@@ -26,13 +26,13 @@ public sealed record Finding(string Check, string Code, Severity Severity, strin
     /// <summary><c>cluster</c>, <c>node/NAME</c>, <c>job/NAME</c> or <c>channel/NAME</c>.</summary>
     public string Subject { get; init; } = Cluster;
 
-    /// <summary>Null: not known.</summary>
+    /// <summary>When the condition began, or null if unknown.</summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>Null: it is not about one job.</summary>
+    /// <summary>Null if the subject is not a job.</summary>
     public string? Job => JobOf(Subject);
 
-    /// <summary>Null: it is not about one node.</summary>
+    /// <summary>Null if the subject is not a node.</summary>
     public string? Node => Subject.StartsWith(NodePrefix, StringComparison.Ordinal) ? Subject[NodePrefix.Length..] : null;
 
     public bool IsProblem => Severity >= Severity.Warning;

@@ -11,14 +11,14 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
     /// <summary>The most severe first, and causes before their effects.</summary>
     public ImmutableArray<Finding> Problems { get; } = [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(Rank)];
 
-    /// <summary>How many of the caller's alerts are firing; 0 if that was not asked.</summary>
+    /// <summary>The number of firing alerts that the caller can see, or 0 if it was not requested.</summary>
     public int FiringAlerts { get; init; }
 
     public Severity Severity => Problems.IsEmpty ? Severity.Ok : Problems[0].Severity;
 
     public string Verdict => Severity switch { Severity.Critical => "unhealthy", Severity.Warning => "degraded", _ => "healthy" };
 
-    /// <summary>What a view of some jobs must show besides their own findings. A view of one label leaves out the warnings of the cluster.</summary>
+    /// <summary>The problems to show in addition to the jobs' own findings. A view of one label shows only critical ones.</summary>
     public ImmutableArray<Finding> BesidesJobs(bool isOfLabel) =>
         Problems.RemoveAll(one => one.Job is not null || one.Code is JobFindings.MoreCode or "alerts-firing" or "all-paused"
             || (isOfLabel && one.Severity < Severity.Critical));
