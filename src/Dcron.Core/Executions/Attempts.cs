@@ -103,12 +103,13 @@ public sealed record AttemptRecord(
     public RunRequest? Request { get; init; }
 
     /// <param name="why">Appended to the result's reason if the record had output.</param>
-    public AttemptRecord WithoutOutput(string why) => Output.Length == 0 ? this : this with
+    public AttemptRecord WithoutOutput(string why)
     {
-        Result = Result with { Reason = Result.Reason.Length > 0 ? $"{Result.Reason}; {why}" : why },
-        Output = "",
-        OutputCut = OutputCut + Encoding.UTF8.GetByteCount(Output),
-    };
+        if (Output.Length == 0) return this;
+
+        var reason = Result.Reason.Length > 0 ? $"{Result.Reason}; {why}" : why;
+        return this with { Result = Result with { Reason = reason }, Output = "", OutputCut = OutputCut + Encoding.UTF8.GetByteCount(Output) };
+    }
 }
 
 /// <summary>A range of due times that were skipped for one reason: all that <paramref name="Schedule"/> yields after <paramref name="After"/>, up to and including <paramref name="Through"/>. The schedule is stored because the job's may change later.</summary>

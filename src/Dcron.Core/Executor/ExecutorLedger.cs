@@ -207,8 +207,12 @@ public sealed class ExecutorLedger
         .Select(e => new AttemptView(e.Attempt.Id, StateOf(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
         .OrderBy(a => a.StartedAt is null).ThenBy(a => a.Since);
 
-    private static AttemptState StateOf(LedgerItem item, DateTimeOffset now) =>
-        item.Phase == LedgerPhase.Running ? AttemptState.Running : item.Attempt.StartAt <= now ? AttemptState.Queued : AttemptState.Armed;
+    private static AttemptState StateOf(LedgerItem item, DateTimeOffset now)
+    {
+        if (item.Phase == LedgerPhase.Running) return AttemptState.Running;
+
+        return item.Attempt.StartAt <= now ? AttemptState.Queued : AttemptState.Armed;
+    }
 
     private void Enqueue(LedgerItem item)
     {

@@ -36,9 +36,16 @@ internal sealed class ExecutorSlots
     public int Waiting { get; private set; }
 
     /// <summary>When to call <see cref="Take"/> again. Null until a slot is released.</summary>
-    public DateTimeOffset? Next => Instants.Earliest(
-        ready.Min is { } host && Admits(host.Rank.Reserve) ? IsRamping ? recent.NextExpiry : DateTimeOffset.MinValue : null,
-        paced.TryPeek(out var job) ? job.PacedUntil : null);
+    public DateTimeOffset? Next
+    {
+        get
+        {
+            DateTimeOffset? nextAdmission = null;
+            if (ready.Min is { } host && Admits(host.Rank.Reserve)) nextAdmission = IsRamping ? recent.NextExpiry : DateTimeOffset.MinValue;
+
+            return Instants.Earliest(nextAdmission, paced.TryPeek(out var job) ? job.PacedUntil : null);
+        }
+    }
 
     private bool IsRamping => recent.Count >= Capacity.RecentLimit;
 
