@@ -3,10 +3,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Findings;
 
-/// <summary>The one definition of a job's health. A job has at most one finding, with its most fundamental cause.</summary>
+/// <summary>Determines a job's health. A job has at most one finding, for its most fundamental cause.</summary>
 public static class JobFindings
 {
-    /// <summary>Of the finding that stands for the jobs which a list has no room for.</summary>
+    /// <summary>The code of the finding that summarizes the jobs omitted from a list.</summary>
     public const string MoreCode = "more-jobs";
 
     /// <summary>The check of runs that started, but failed or breached an SLA.</summary>
@@ -14,12 +14,12 @@ public static class JobFindings
 
     private const int MaxPerCode = 10;
 
-    /// <summary>Such a job is neither healthy nor failing, whatever happened before.</summary>
+    /// <summary>An intentionally stopped job counts as neither healthy nor failing, regardless of earlier results.</summary>
     public static bool IsStoppedOnPurpose(JobView job, JobProblem? blocker = null) =>
         job is { Fault: null, Pause.IsAutomatic: false } || blocker?.Reason.IsIntended() == true;
 
-    /// <param name="blocker">As from <see cref="Rules.JobBlockers.Find"/>; null if the nodes are not known.</param>
-    /// <returns>Null: the job is healthy, or was stopped on purpose.</returns>
+    /// <param name="blocker">The result of <see cref="Rules.JobBlockers.Find"/>, or null if the nodes are unknown.</param>
+    /// <returns>Null if the job is healthy or was stopped on purpose.</returns>
     public static FailingJob? Of(JobView job, JobProblem? blocker)
     {
         if (IsStoppedOnPurpose(job, blocker)) return null;
@@ -37,12 +37,12 @@ public static class JobFindings
             return kind is AlertKind.NoNode or AlertKind.Skipped ? Missed(job, reason, alert.Cause, alert.At) : OfAlert(job, kind, alert.Cause, alert.At);
         }
 
-        // The alert is from the first failure of a series, but only it has the error from the output.
+        // The alert dates from the first failure of a series, but it is the only source of the error text from the output.
         var hasError = alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal);
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
 
-    /// <summary>A few findings of each code, and one that counts the rest. An outage may affect every job.</summary>
+    /// <summary>Keeps a few findings per code and summarizes the rest, because an outage may affect every job.</summary>
     public static IEnumerable<Finding> Limit(IEnumerable<Finding> findings) =>
         findings.GroupBy(one => (one.Check, one.Code, one.Severity)).SelectMany(same => same.Take(MaxPerCode).Concat(More([.. same.Skip(MaxPerCode)])));
 
@@ -51,7 +51,7 @@ public static class JobFindings
         new Finding(first.Check, MoreCode, first.Severity, $"also {first.Code}: {NameList.Some([.. rest.Select(one => one.Job!)])}", "Run 'dcron job list'."),
     ];
 
-    // An alert follows a result by a second or two, and a scheduler of release 0.2.0 reports none.
+    // Needed because an alert lags its result by a second or two, and a 0.2.0 scheduler reports no alerts.
     private static FailingJob? ByLastRun(JobView job)
     {
         if (OverlapStreak.Describe(job.Last) is { } streak) return Missed(job, MissReason.Hung, streak, job.Last[0].At) with { What = "overlapping" };
@@ -62,7 +62,7 @@ public static class JobFindings
         return last.Outcome == Outcome.TimedOut ? failed with { What = "timed out" } : failed;
     }
 
-    // Released checks only warn of a missing node or upstream job, and of a run that is slow.
+    // A missing node, a missing upstream job and a slow run stay warnings, as in released versions.
     private static FailingJob Blocked(JobView job, JobProblem problem)
     {
         var (check, severity, what) = problem.Reason switch

@@ -4,18 +4,18 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Findings;
 
-/// <param name="What">In a word or three, such as <c>timed out</c>.</param>
+/// <param name="What">A short status, such as <c>timed out</c>.</param>
 public sealed record FailingJob(JobView Job, string What, Finding Finding)
 {
-    /// <summary>It ran, as opposed to missing a due time.</summary>
+    /// <summary>Whether the job ran, as opposed to missing a due time.</summary>
     public bool HasRun => Finding.Check == JobFindings.RunsCheck;
 
-    /// <summary>Nobody knows whether it ran.</summary>
+    /// <summary>Whether it is unknown if the job ran.</summary>
     public bool IsUnreported => Finding.Code == MissReason.Unreported.Code();
 }
 
-/// <summary>The findings of many jobs, with the number of the others.</summary>
-/// <param name="Failing">Failures before what they kept from running, the latest first.</param>
+/// <summary>The failing jobs of a set, with counts of the paused and healthy ones.</summary>
+/// <param name="Failing">Jobs that ran come before jobs that could not run. Within each group, the most recent is first.</param>
 public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob> Failing)
 {
     public int Well => Total - Paused - Failing.Length;

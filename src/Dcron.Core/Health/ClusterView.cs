@@ -6,40 +6,40 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Health;
 
-/// <summary>The cluster as it is shown.</summary>
+/// <summary>The cluster's state as shown to users.</summary>
 /// <param name="Since">When the term began.</param>
 public sealed record ClusterView(string SchedulerNode, string SchedulerAddress, long Term, DateTimeOffset Since, int Partitions, ImmutableArray<NodeView> Members)
 {
-    /// <summary>Partitions that wait for the journal.</summary>
+    /// <summary>The number of partitions that are waiting for the journal.</summary>
     public int PartitionsDown { get; init; }
 
-    /// <summary>Pauses of a label's jobs or of all.</summary>
+    /// <summary>The pauses by label, and the pause of all jobs.</summary>
     public ImmutableArray<PauseRule> Pauses { get; init; } = [];
 
-    /// <summary>Null: the active scheduler runs a release that does not detect stalls.</summary>
+    /// <summary>Null if the active scheduler's release does not detect stalls.</summary>
     public ImmutableArray<Stall>? Stalls { get; init; }
 
-    /// <summary>The last terms, the present one included, oldest first.</summary>
+    /// <summary>The recent terms, including the current one, oldest first.</summary>
     public ImmutableArray<TermView> Terms { get; init; } = [];
 
-    /// <summary>What the scheduler and its partitions have in the journal.</summary>
+    /// <summary>The journal streams of the scheduler and its partitions.</summary>
     public ImmutableArray<JournalView> Journals { get; init; } = [];
 
-    /// <summary>The list of scheduler nodes in the store; null: the cluster keeps none.</summary>
+    /// <summary>Null if the cluster has no membership table.</summary>
     public MemberList? List { get; init; }
 }
 
-/// <param name="Node">Where its scheduler was.</param>
+/// <param name="Node">The node that was the active scheduler in this term.</param>
 public sealed record TermView(long Term, string Node, DateTimeOffset Since);
 
-/// <summary>One writer of the journal.</summary>
+/// <summary>The state of one journal stream.</summary>
 /// <param name="Id">Its persistence id.</param>
-/// <param name="SequenceNr">Of its last entry.</param>
-/// <param name="Snapshot">The entry up to which its last snapshot goes; 0: it has none.</param>
-/// <param name="LastWrite">How long the last write took; null: there was none in this term.</param>
+/// <param name="SequenceNr">The sequence number of the last entry.</param>
+/// <param name="Snapshot">The sequence number of the last snapshot, or 0 if there is none.</param>
+/// <param name="LastWrite">The duration of the last write, or null if there was none in this term.</param>
 public sealed record JournalView(string Id, long SequenceNr, long Snapshot, TimeSpan? LastWrite);
 
-/// <summary>How one node with role scheduler sees the members.</summary>
-/// <param name="By">Its name.</param>
-/// <param name="Members">The status of each, by name; null: the node does not answer.</param>
+/// <summary>One scheduler node's view of the cluster members.</summary>
+/// <param name="By">The name of the observing node.</param>
+/// <param name="Members">The status of each member by name, or null if the node did not respond.</param>
 public sealed record MembersSeen(string By, ImmutableSortedDictionary<string, string>? Members);

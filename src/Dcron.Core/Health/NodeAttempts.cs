@@ -3,17 +3,17 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Health;
 
-/// <summary>What a node has to do, as it says itself.</summary>
-/// <param name="Items">The first of them: what runs, then the rest in the order of its time.</param>
-/// <param name="Queued">Should run by now, and wait for room or for another one of their job.</param>
+/// <summary>The unfinished attempts that a node reports.</summary>
+/// <param name="Items">The first attempts: running ones, then the rest by start time.</param>
+/// <param name="Queued">The number of due attempts that are waiting for a slot or for another attempt of their job.</param>
 public sealed record NodeAttempts(ImmutableArray<AttemptView> Items, int Running, int Queued, int Armed)
 {
-    /// <summary>Why the due attempts of the job that was asked for get no slot; null: none waits for one, or the node does not say.</summary>
+    /// <summary>Why the requested job's due attempts get no slot. Null if none is waiting or the node does not report it.</summary>
     public string? WaitReason { get; init; }
 
     public bool IsEmpty => Running + Queued + Armed == 0;
 
-    /// <param name="most">More are counted, not listed.</param>
+    /// <param name="most">The maximum number of attempts to list. The counts include all of them.</param>
     public static NodeAttempts Of(IEnumerable<AttemptView> attempts, int most)
     {
         var all = attempts.ToList();

@@ -10,6 +10,6 @@ public static class NodeFaults
 {
     public static bool Is(AttemptResult result) => result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNodeFault(result.Reason);
 
-    /// <summary>The reason of such a result without its prefix.</summary>
+    /// <summary>The reason of a node fault, without its prefix.</summary>
     internal static string Describe(AttemptResult result) => StoredReason.Display(StoredReason.WithoutNotStartedPrefix(result.Reason)).TrimEnd('.');
 }

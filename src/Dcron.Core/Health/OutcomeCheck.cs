@@ -5,21 +5,21 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Health;
 
-/// <summary>What the scheduler knows besides a job's state. It names causes and excuses waits; it never vouches for a start.</summary>
+/// <summary>Scheduler knowledge beyond a job's state. It supplies causes and justifies waits, but never counts as proof of a start.</summary>
 public interface IOutcomeContext
 {
     DateTimeOffset Now { get; }
 
-    /// <summary>Nothing later is armed.</summary>
+    /// <summary>The planning horizon. No later attempt is armed.</summary>
     DateTimeOffset Horizon { get; }
 
     /// <summary>The first due time after the job's cursor, which the caller may cache.</summary>
     DateTimeOffset? FirstUnsettled(JobState job);
 
-    /// <summary>Null: no start was reported.</summary>
+    /// <summary>Null if no start was reported.</summary>
     DateTimeOffset? StartOf(AttemptId attempt);
 
-    /// <summary>False for a node that is gone or drained. That is a finding about the node, or none.</summary>
+    /// <summary>False if the node is gone or drained. That is reported for the node, if at all, and not for its jobs.</summary>
     bool IsWorking(string node);
 
     /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.</summary>
@@ -30,27 +30,24 @@ public interface IOutcomeContext
     /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
     TimeSpan NodeGrace(JobState job);
 
-    /// <summary>Why none of its nodes can read the job's crontab line; null: one can.</summary>
+    /// <summary>Why none of the job's nodes can read its crontab line, or null if one can.</summary>
     string? WhyInactive(JobState job);
 
-    /// <summary>The time before which the node runs no plain line, because its clock was set back; null: it was not.</summary>
+    /// <summary>If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null.</summary>
     DateTimeOffset? SuspendedUntil(string node);
 
-    /// <summary>Empty: not known.</summary>
+    /// <summary>Empty if the reason is unknown.</summary>
     string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
 }
 
-/// <summary>
-/// Compares a job's schedule with what really started and ended. The same rule serves cluster jobs, plain lines and once lines, and needs
-/// no cooperation from the planner or executor that should have started them.
-/// </summary>
+/// <summary>Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node lines and once lines, and does not rely on the planner or executor that should have started them.</summary>
 public static class OutcomeCheck
 {
     // A job with a cooldown is meant to be due more often than it runs.
     private const int CooldownFactor = 3;
 
-    /// <param name="late">A due time or start may be unreported for this long.</param>
-    /// <returns>Null: every due time is accounted for, or the job is not meant to run.</returns>
+    /// <param name="late">How long a due time or start may remain unreported.</param>
+    /// <returns>Null if every due time is accounted for, or the job is not supposed to run.</returns>
     public static JobProblem? Find(JobState job, IOutcomeContext context, TimeSpan late)
     {
         if (job is not { Pause: null, Deleted: false } || (job.Definition.IsLocal && !context.IsWorking(NodeOf(job)))) return null;
@@ -102,7 +99,7 @@ public static class OutcomeCheck
         var ready = isOvertaken ? placed : PendingPlacement.TurnAt(job.Definition, before, asked: null, placed) ?? placed;
         if (ready > cutoff || (!isOvertaken && WaitsForEarlierRun(job, open, attempt, context))) return null;
 
-        // A limit, a job's own wait for a node and a busy executor delay a run on purpose, as an overlap does.
+        // A concurrency limit, the job's wait for a node and a busy executor are intentional delays, like an overlap.
         var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsInQueue(attempt.Id.Node, SlotPools.Of(job.Definition.Work), ready);
         if (isQueued && !DueTimes.AreOutlasted(job.Definition, ready, context.Now)) return null;
         var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known ? known : $"node {attempt.Id.Node} has not reported a start";
@@ -111,14 +108,14 @@ public static class OutcomeCheck
         return new(reason, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
     }
 
-    // StartedThrough covers only due times of the job's own schedule. An executor gets its orders in the sequence of their planning.
+    // StartedThrough covers only the job's own due times. This check relies on executors receiving orders in planning order.
     private static bool IsLaterRunRunning(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
         job.Open.Any(other => other.Due > open.Due && !other.Forced && IsRunning(other, context) && other.Attempts.Any(one =>
             one.On == attempt.On && one.Id.Number == 1 && one.StartAt > attempt.StartAt && one.PlannedAt > attempt.PlannedAt));
 
     private static bool IsRunning(OpenExecution open, IOutcomeContext context) => open.Attempts.Any(one => context.StartOf(one.Id) is not null);
 
-    // That run is checked itself.
+    // Such a wait is not a problem, because the earlier run is checked separately.
     private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
         OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null
         || (job.Definition.Overlap != OverlapPolicy.Allow && !open.Forced

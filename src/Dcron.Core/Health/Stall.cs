@@ -5,13 +5,13 @@ namespace Dcron.Core.Health;
 /// <summary>Due work does not start on a node, or its results do not arrive. A node has at most one stall, with its most fundamental cause.</summary>
 /// <param name="Cause">One of <see cref="StallCauses"/>. It is text, so that a node can pass on a cause that a later release added.</param>
 /// <param name="Since">When the symptom was first observed.</param>
-/// <param name="Detail">Names no job, since callers who are limited to labels read it too.</param>
+/// <param name="Detail">A description without job names, because callers who are restricted to labels also read it.</param>
 /// <param name="Jobs">The jobs responsible, or else the jobs affected; those with the most attempts first.</param>
 public sealed record Stall(string Node, string Cause, DateTimeOffset Since, string Detail, ImmutableArray<JobId> Jobs)
 {
     public const int MaxJobs = 10;
 
-    /// <summary>False: it concerns single jobs, and the others on the node run.</summary>
+    /// <summary>False if the stall affects only individual jobs, while the node's other jobs run.</summary>
     public bool StopsNode => Cause != StallCauses.JobQuarantined;
 
     public string Remedy => StallCauses.RemedyOf(Cause);

@@ -4,17 +4,14 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Health;
 
-/// <summary>
-/// The health model of a cluster: is due work starting, and are results arriving? It combines the samples of all partitions with what executors
-/// answer, and reports the symptoms that last. Not thread-safe; its caller brings the time.
-/// </summary>
+/// <summary>Detects nodes on which due work does not start or results do not arrive. It combines the samples of all partitions with executor probes, and reports persistent symptoms. It is not thread-safe, and the caller supplies the time.</summary>
 /// <param name="schedulerNode">The node of the active scheduler, to which the scheduler's own stalls belong.</param>
 public sealed class StallDetector(StallTimes times, string schedulerNode, int partitions, DateTimeOffset startedAt)
 {
-    /// <summary>In one interval. A cluster may have thousands of executors.</summary>
+    /// <summary>The probe limit per interval, because a cluster may have thousands of executors.</summary>
     public const int MaxProbes = 64;
 
-    // An answer costs an executor a pass over all its attempts. One that holds this many shows a stall by overdue work anyway.
+    // A probe makes the executor scan all of its attempts. With this many, a stall shows up as overdue work anyway.
     private const int MaxArmedForRoutineProbe = 10_000;
 
     private readonly WorkSample?[] samples = new WorkSample?[partitions];
@@ -23,7 +20,7 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     private Dictionary<string, Stall> symptoms = [];
     private Dictionary<string, Stall> stalls = [];
 
-    /// <summary>The executors to ask before the next evaluation: those with a symptom first, then in turn those with long-running work.</summary>
+    /// <summary>The executors to probe before the next evaluation: those with a symptom, then those with long-running work in rotation.</summary>
     public IReadOnlyList<string> NodesToProbe { get; private set; } = [];
 
     public void Note(int partition, WorkSample sample) => samples[partition] = sample;

@@ -4,15 +4,15 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Health;
 
-/// <summary>What an executor said when it was asked for its attempts.</summary>
-/// <param name="At">When it was asked.</param>
-/// <param name="Answer">Null: it did not answer.</param>
+/// <summary>The result of asking an executor for its attempts.</summary>
+/// <param name="At">When the probe was sent.</param>
+/// <param name="Answer">Null if the executor did not respond.</param>
 public sealed record ExecutorProbe(DateTimeOffset At, NodeAttempts? Answer);
 
 /// <summary>Everything that is known about the work of one node, from all partitions.</summary>
 internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
 {
-    /// <summary>It is an executor that is up and not drained, yet the scheduler cannot place work on it.</summary>
+    /// <summary>Whether the node is an executor that is up and not drained, yet the scheduler cannot place work on it.</summary>
     public bool RefusesWork { get; init; }
 
     public IReadOnlyList<SlotPool> MovingQueues { get; init; } = [];
@@ -20,7 +20,7 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
     public NodeView? View { get; init; }
     public ExecutorProbe? Probe { get; init; }
 
-    /// <summary>Of the active scheduler's node only.</summary>
+    /// <summary>Set only for the active scheduler's node.</summary>
     public IReadOnlyList<int> SilentPartitions { get; init; } = [];
 
     /// <inheritdoc cref="SilentPartitions"/>
@@ -34,12 +34,12 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
         this with { Items = [.. Items.Where(item => item.Pool == pool)], MovingQueues = [.. MovingQueues.Where(moving => moving == pool)] };
 }
 
-/// <summary>Finds the symptom of one node. The outcome decides whether there is one; what the node says about itself only names the cause.</summary>
+/// <summary>Diagnoses one node. Observed results determine whether it has a symptom, and its own reports only identify the cause.</summary>
 internal static class StallRules
 {
     private const int MaxReason = 200;
 
-    /// <summary>Null: its work makes progress, or it has none. A cause comes before those that it would bring about.</summary>
+    /// <summary>Null if the node is idle or making progress. Root causes are checked before their effects.</summary>
     public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
     {
         var found = StuckPartitions(node) ?? Missed(node, MissReason.ClockSetBack, StallCauses.ClockSetBack, "the clock was set back, so jobs are suspended")
@@ -98,7 +98,7 @@ internal static class StallRules
         if (!isFull && answer.Queued < waiting.Count)
             return new(StallCauses.OrdersUnconfirmed, $"{overdue}, and the executor has not received the orders", JobsOf(waiting));
 
-        // An executor keeps its last slots from jobs that hold many already.
+        // An executor withholds its last slots from jobs that already hold many.
         var hasUsedShare = holders.Count > 0 && (2L * running >= limit || JobsOf(holders).Intersect(JobsOf(waiting)).Any());
         var inUse = limit is { } max ? $"{running} of {max} in use" : $"{running} in use";
         return isFull || hasUsedShare

@@ -16,6 +16,5 @@ public sealed record StallTimes(TimeSpan StallAfter)
 
     public TimeSpan Hold => StallAfter - Late;
 
-    /// <summary>Between two samples.</summary>
     public TimeSpan Interval => Late / SamplesWhileLate;
 }

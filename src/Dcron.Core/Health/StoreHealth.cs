@@ -6,6 +6,6 @@ public sealed record StoreStatus(string Description, bool IsHealthy, bool IsCrit
 /// <summary>The result of the latest check of this node's store. Reading it never waits for the store.</summary>
 public sealed class StoreHealth(Func<StoreStatus?> latest)
 {
-    /// <summary>Null: there is nothing to report yet.</summary>
+    /// <summary>Null until there is a result to report.</summary>
     public StoreStatus? Latest => latest();
 }

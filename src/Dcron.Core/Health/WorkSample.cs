@@ -6,7 +6,7 @@ namespace Dcron.Core.Health;
 /// <summary>What one partition knows about the progress of its jobs' work.</summary>
 public sealed record WorkSample(DateTimeOffset At)
 {
-    /// <summary>Only attempts that are at least <see cref="StallTimes.Late"/> in their state, and failed starts.</summary>
+    /// <summary>Attempts that have been in their state for at least <see cref="StallTimes.Late"/>, and failed starts.</summary>
     public ImmutableArray<WorkItem> Items { get; init; } = [];
 
     /// <summary>The nodes on which the partition can place work.</summary>
@@ -20,16 +20,16 @@ public sealed record WorkSample(DateTimeOffset At)
 
     public ImmutableArray<JobId> Quarantined { get; init; } = [];
 
-    /// <summary>What <see cref="OutcomeCheck"/> found, whether or not it has lasted. The node is that of a plain line, and otherwise null.</summary>
+    /// <summary>All findings of <see cref="OutcomeCheck"/>, including transient ones. The node is set only for a per-node line.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Misses { get; init; } = [];
 }
 
 /// <summary>One attempt in a <see cref="WorkSample"/>.</summary>
 /// <param name="Since">When it could have started, started, or failed to start.</param>
-/// <param name="Reason">Of a failed start; otherwise empty.</param>
+/// <param name="Reason">The reason for a failed start. Otherwise empty.</param>
 public readonly record struct WorkItem(string Node, JobId Job, WorkState State, DateTimeOffset Since, string Reason = "")
 {
-    /// <summary>Of an attempt that waits or runs.</summary>
+    /// <summary>The slot pool of a waiting or running attempt.</summary>
     public SlotPool Pool { get; init; }
 }
 

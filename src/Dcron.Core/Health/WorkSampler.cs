@@ -8,11 +8,11 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Health;
 
-/// <summary>What a partition knows besides its jobs when it is sampled.</summary>
-/// <param name="Since">When the partition took over. It knows of no start before the executors report again.</param>
+/// <summary>The partition's state, other than its jobs, at the time of a sample.</summary>
+/// <param name="Since">When the partition took over. It knows of no starts until the executors report again.</param>
 /// <param name="Started">The attempts that their executors reported as started.</param>
-/// <param name="Nodes">Those that can take work.</param>
-/// <param name="IsInDoubt">Whether a process is gone and its work waits for the doubt grace or its return grace, which ends by itself.</param>
+/// <param name="Nodes">The nodes that can accept work.</param>
+/// <param name="IsInDoubt">Whether a process is gone and its work is in a grace period, for confirming the loss or for adoption. That wait ends by itself.</param>
 public sealed record SampleContext(
     DateTimeOffset Now,
     DateTimeOffset Since,
@@ -32,11 +32,11 @@ public sealed class WorkSampler(StallTimes times)
     private readonly Dictionary<(Incarnation On, JobId Job), WorkItem> failedStarts = [];
     private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queued = [];
 
-    /// <summary>A sample needs only the jobs that have an attempt which was to start by this instant, or is being revoked.</summary>
-    /// <remarks>Less than <see cref="StallTimes.Late"/> ago, so that an attempt is known as queued before it becomes a symptom.</remarks>
+    /// <summary>A sample needs only the jobs with an attempt that was to start by this instant, or that is being revoked.</summary>
+    /// <remarks>The cutoff is more recent than <see cref="StallTimes.Late"/>, so that an attempt is seen as queued before it becomes a symptom.</remarks>
     public DateTimeOffset Cutoff(DateTimeOffset now) => now - (times.Late / 2);
 
-    /// <summary>Takes an executor's report. It is called for every attempt, so it does almost nothing for work that is on time.</summary>
+    /// <summary>Called for every attempt, so it does almost nothing for work that is on time.</summary>
     public void Note(Incarnation on, Report report, DateTimeOffset now)
     {
         var id = report.Attempt;
@@ -104,7 +104,7 @@ public sealed class WorkSampler(StallTimes times)
     private static bool IsOverrun(JobState job, OpenExecution open, TimeSpan ran) =>
         open.Revision == job.Revision && job.Definition.Timeout is { } timeout && ran > timeout && ran - timeout >= job.Definition.KillGrace;
 
-    /// <summary>Since when only its node keeps work from starting; null: something else does.</summary>
+    /// <summary>The time since which the attempt has been waiting only for its node. Null if something else blocks it.</summary>
     private static DateTimeOffset? ReadyAt(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
     {
         if (attempt.Phase == AttemptPhase.Revoking)

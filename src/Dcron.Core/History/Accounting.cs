@@ -8,37 +8,29 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// What became of each due time of a job: the promise that none vanishes, made visible. Pure: what is recorded, open, skipped and still
-/// to come is put side by side, and a due time of the present schedule that nobody can account for is called Unknown.
-/// </summary>
-/// <remarks>
-/// Where several speak of one due time, an open execution comes before a recorded one (it may yet change the outcome), that before a
-/// skip, and all before what the present schedule says. Due times before the job's last change are known by their records only: the
-/// schedule they came from is gone. Runs that a person asked for have no due time and are left out; what ran after such a run, or should
-/// have, is an entry of its own beside that of its due time.
-/// </remarks>
+/// <summary>Accounts for every due time of a job, to show that none is lost. It merges recorded, unfinished, skipped and future due times, and marks any other due time of the current schedule as Unknown. It has no side effects.</summary>
+/// <remarks>For each due time, an unfinished execution takes precedence (it may still change the outcome), then a recorded one, then a skip, then the current schedule. Due times before the job's last change are known only from records. Manual runs have no due time and are omitted, but dependent runs that they triggered, or should have, get separate entries.</remarks>
 public static class Accounting
 {
-    /// <summary>More due times than this are not accounted for at once.</summary>
+    /// <summary>The maximum number of due times per request.</summary>
     public const int MaxEntries = 10_000;
 
     /// <summary>One entry per due time and <see cref="AccountingEntry.Suffix"/> after <paramref name="from"/> and through <paramref name="to"/>, oldest first.</summary>
-    /// <param name="recorded">Of the same time, as the history has it.</param>
-    /// <param name="candidates">Null: which nodes were candidates is not told.</param>
-    /// <param name="scheduled">The due times that get an entry even without a record. Null: all of the present schedule.</param>
+    /// <param name="recorded">The history for the same range.</param>
+    /// <param name="candidates">Null to omit candidate nodes.</param>
+    /// <param name="scheduled">The due times that get an entry even without a record. Null for all due times of the current schedule.</param>
     /// <exception cref="TooManyDueTimesException">There are more than <see cref="MaxEntries"/>.</exception>
     public static ImmutableArray<AccountingEntry> Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now,
         CandidateHistory? candidates = null, IEnumerable<DateTimeOffset>? scheduled = null)
     {
-        // A plain crontab line runs on its node even if the scheduler does not see that node.
+        // A per-node crontab line runs on its node even if the scheduler cannot see that node.
         var book = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new Account(job.Definition.Name, from, to);
         foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual)) account.Add(Open(job, open, book, now));
-        // What has run comes before what never started, and what was run again for the same due time before that.
+        // An execution that ran takes precedence over one that never started, and a rerun over an earlier run.
         var ended = recorded.Executions.Where(e => e.Attempts.Any(a => a.Trigger != Trigger.Manual))
             .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt)).Select(e => Ended(e, book)).ToList();
-        // Only a later rerun overrides a mark: not the late result of a lost attempt, nor a node whose clock is ahead.
+        // Only a later rerun overrides a manual success mark. A lost attempt's late result or a node with a fast clock does not.
         var marked = ended.Where(e => e.IsMark()).Select(e => e.Due).ToHashSet();
         var ranked = ended.OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMark())
             .ThenByDescending(e => marked.Contains(e.Due) ? e.DecidedAt : null);
@@ -46,7 +38,7 @@ public static class Accounting
         foreach (var skip in recorded.Skips) AddSkipped(account, job.Definition, skip, book.At(skip.At));
 
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
-        // The schedule of a quarantined job cannot be asked.
+        // The schedule of a quarantined job is not safe to evaluate.
         if (job.Fault is not null) return account.Entries();
         foreach (var due in scheduled ?? DueTimes.Between(job.Definition, Instants.Later(from, job.UpdatedAt), to))
             account.Add(WithoutRecord(job, due, trimmed, now, book));
@@ -75,7 +67,7 @@ public static class Accounting
     private static DateTimeOffset? ToStart(JobView job, AttemptView attempt) =>
         attempt.StartAt is { } at ? PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, at) ?? at : null;
 
-    // A success is that of all nodes; anything else is one node's doing.
+    // A success lists all nodes that succeeded. Any other outcome names only the deciding node.
     private static AccountingEntry Ended(RecordedExecution execution, CandidateHistory book)
     {
         var decisive = ExecutionViews.Decisive(execution);
@@ -85,7 +77,7 @@ public static class Accounting
             : decisive.Id.Node;
         return new AccountingEntry(execution.Id.Due, outcome.ToString(), decisive.Result.Reason, nodes is "" ? null : nodes, execution.Id)
         {
-            // The rerun of a manual run is no scheduled run either.
+            // A rerun of a manual run keeps its suffix, because it is not a scheduled run either.
             Suffix = decisive.Request?.InPlaceOf ?? SuffixOf(execution.Id, decisive.Trigger),
             StartedAt = execution.Attempts.Min(a => a.Result.StartedAt),
             ToStartAt = Lateness.ToStart(execution),
@@ -94,7 +86,7 @@ public static class Accounting
         };
     }
 
-    // A backfill runs the due time itself.
+    // A backfill gets no suffix, because it runs the due time itself.
     private static string SuffixOf(ExecutionId id, Trigger trigger) => trigger == Trigger.After ? id.Suffix ?? "" : "";
 
     private static void AddSkipped(Account account, JobDefinition job, SkipRecord skip, Candidates? candidates)
@@ -122,7 +114,7 @@ public static class Accounting
             };
     }
 
-    // With the present schedule go the present limits, startsAt and expiresAt; those of an old one are not known.
+    // The current schedule is bounded by startsAt and expiresAt. The bounds of an earlier schedule are unknown.
     private static Func<DateTimeOffset, DateTimeOffset?>? Reader(JobDefinition job, SkipRecord skip)
     {
         if (skip.Schedule == job.Schedule.Text && skip.TimeZone == job.Schedule.TimeZone) return job.NextDue;
@@ -148,7 +140,7 @@ public static class Accounting
         return text.Length > 0 ? text : null;
     }
 
-    /// <summary>At most one entry a due time and suffix: the first that was added.</summary>
+    /// <summary>Keeps only the first entry that is added for each due time and suffix.</summary>
     private sealed class Account(JobId job, DateTimeOffset from, DateTimeOffset to)
     {
         private readonly SortedDictionary<(DateTimeOffset Due, string Suffix), AccountingEntry> entries = new(
@@ -168,7 +160,7 @@ public static class Accounting
     }
 }
 
-/// <summary>The time asked about holds more due times, or more that is recorded of them, than are accounted for at once. The message says what to do.</summary>
+/// <summary>The requested range has too many due times or records for one request. The message gives the remedy.</summary>
 public sealed class TooManyDueTimesException(string message) : Exception(message)
 {
     public TooManyDueTimesException(JobId job, DateTimeOffset from, DateTimeOffset to)

@@ -3,34 +3,28 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.History;
 
-/// <summary>What became of one due time.</summary>
-/// <param name="Outcome">
-/// A word for people and programs: an outcome, <c>Open</c> (armed or running), <c>Pending</c> (not yet planned), <c>Trimmed</c> (its record was
-/// deleted, as the history policy says) or <c>Unknown</c> (nothing is recorded: a fault worth reporting).
-/// </param>
-/// <param name="Node">Several, joined by commas, where an execution ran on several and none of them decided its outcome alone; null: none.</param>
+/// <summary>The outcome of one due time.</summary>
+/// <param name="Outcome">An execution outcome, <c>Open</c> (armed or running), <c>Pending</c> (not planned yet), <c>Trimmed</c> (deleted by history retention) or <c>Unknown</c> (no record, which indicates a fault).</param>
+/// <param name="Node">The node, or a comma-separated list if no single node decided the outcome. Null if there is none.</param>
 public sealed record AccountingEntry(DateTimeOffset Due, string Outcome, string Reason, string? Node, ExecutionId? Execution)
 {
-    /// <summary>
-    /// Of a job that runs after others: the suffix that its execution has, or would have had, which is that of the run by hand or backfill that
-    /// began the chain. Tells it from the others of the same second; empty where a schedule began it, and for all other jobs.
-    /// </summary>
+    /// <summary>For a dependent job, the execution suffix of the manual run or backfill that started the workflow. It distinguishes entries with the same due time. Empty for scheduled workflows and all other jobs.</summary>
     public string Suffix { get; init; } = "";
 
-    /// <summary>When the first of its attempts started, by the clock of its node; null: none has, or that is not known.</summary>
+    /// <summary>When the first attempt started, by its node's clock. Null if none has started or the time is unknown.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When the scheduler decided; null: it has not yet, or that is not known.</summary>
+    /// <summary>When the scheduler planned or skipped the due time. Null if it has not yet or the time is unknown.</summary>
     public DateTimeOffset? DecidedAt { get; init; }
 
-    /// <summary>The nodes that could have run it when that was decided, or can now where it is not; null: not known.</summary>
+    /// <summary>The eligible nodes at the time of the decision, or now if it is still pending. Null if unknown.</summary>
     public Candidates? Candidates { get; init; }
 
-    /// <summary>When that attempt was to start; null: none has, or that is not known.</summary>
+    /// <summary>The expected start time of the first started attempt. Null if none has started or the time is unknown.</summary>
     public DateTimeOffset? ToStartAt { get; init; }
 
     public TimeSpan? Lateness => Dcron.Core.History.Lateness.Of(Due, ToStartAt, StartedAt);
 
-    /// <summary>Whether somebody marked the due time as succeeded.</summary>
+    /// <summary>Whether an operator marked the due time as succeeded.</summary>
     public bool IsMark() => Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
 }

@@ -4,15 +4,15 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.History;
 
-/// <summary>The due times of a job's present schedule within some time of the past, sorted by whether a backfill would run them.</summary>
-/// <param name="Missing">Skipped other than by a cooldown, or from before the job or its schedule existed. Oldest first.</param>
-/// <param name="Executed">Those that have an execution.</param>
-/// <param name="Unknown">Nothing is recorded of them, or no longer: they may have run, and are left alone.</param>
-/// <param name="Pending">Not past yet, or not settled.</param>
+/// <summary>The due times of a job's current schedule in a past period, classified by whether a backfill would run them.</summary>
+/// <param name="Missing">The due times to run, oldest first: those skipped (except by a cooldown), and those from before the job or its schedule existed.</param>
+/// <param name="Executed">The number of due times that have an execution.</param>
+/// <param name="Unknown">The number of due times with a missing or deleted record. They may have run, so a backfill leaves them out.</param>
+/// <param name="Pending">The number of due times that are in the future or not settled yet.</param>
 public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> Missing, int Executed, int Unknown, int Pending)
 {
     /// <summary>Due times from <paramref name="from"/> through <paramref name="to"/>.</summary>
-    /// <param name="recorded">Of the same time, as the history has it.</param>
+    /// <param name="recorded">The history for the same range.</param>
     /// <exception cref="TooManyDueTimesException">There are more than <see cref="Accounting.MaxEntries"/>.</exception>
     public static BackfillPlan Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now)
     {
@@ -34,7 +34,7 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
                 case nameof(Outcome.Skipped) when !found.IsMark(): missing.Add(due); break;
                 case null when due > now: pending++; break;
                 case null when due <= trimmed: unknown++; break;
-                // Its record may be on its way.
+                // The execution has ended, but its record may not be written yet.
                 case null when ended.Contains(due): executed++; break;
                 case null: missing.Add(due); break;
                 default: executed++; break;

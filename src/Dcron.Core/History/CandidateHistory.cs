@@ -5,16 +5,16 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.History;
 
-/// <summary>Tells which nodes were candidates of a job at an instant, from the roster and the job's present target.</summary>
-/// <param name="roster">Of the part of the scheduler that the job belongs to.</param>
-/// <param name="without">Nodes of the present that do not run work.</param>
+/// <summary>Determines a job's candidate nodes at any instant, from the roster and the job's current target.</summary>
+/// <param name="roster">The roster of the job's partition.</param>
+/// <param name="without">The current nodes that do not run work.</param>
 public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<string> without)
 {
     private readonly Dictionary<int, Candidates?> told = [];
 
     public static CandidateHistory Empty(JobView job) => new(job, Roster.None, []);
 
-    /// <summary>Null where that is not known: it was before what is kept, or before the job, and perhaps its target, last changed.</summary>
+    /// <summary>Null if the instant precedes the retained roster or the job's last change, which may have altered its target.</summary>
     public Candidates? At(DateTimeOffset instant)
     {
         if (instant < job.UpdatedAt) return null;
@@ -23,7 +23,7 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
         return known;
     }
 
-    /// <summary>Of the attempt that an execution ended with: a retry may have had to go elsewhere.</summary>
+    /// <summary>The candidates for the execution's last attempt, because a retry may exclude earlier nodes.</summary>
     internal Candidates? Of(RecordedExecution execution)
     {
         var last = execution.Attempts.MaxBy(a => a.Id.Number)!;
@@ -34,7 +34,7 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
         return Compute(at, node => before.Contains(node) ? $"attempt {before[node].Max(a => a.Id.Number)} ran there, and retries use another node" : null);
     }
 
-    /// <summary>The tags that no executor of the present has.</summary>
+    /// <summary>The required tags that no current executor has.</summary>
     public ImmutableArray<string> TagsNobodyHas(DateTimeOffset now) => Candidates.TagsNobodyHas(job.Definition.Demand, roster.At(now)?.Values ?? []);
 
     private Candidates? Compute(DateTimeOffset instant, Func<string, string?> excluded) =>

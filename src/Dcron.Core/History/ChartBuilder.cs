@@ -4,16 +4,16 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>Counts executions into the steps of a <see cref="HistoryChart"/>. Stores give it what they have counted, or one execution after another.</summary>
+/// <summary>Aggregates executions into the steps of a <see cref="HistoryChart"/>. Stores add either precomputed counts or single executions.</summary>
 public sealed class ChartBuilder
 {
     private readonly DateTimeOffset from;
     private readonly TimeSpan step;
     private readonly Counts[] steps;
 
-    /// <param name="from">Where the first step begins: a whole second.</param>
-    /// <param name="to">The last step is the one that ends then or later.</param>
-    /// <param name="step">In whole seconds.</param>
+    /// <param name="from">The start of the first step, on a whole second.</param>
+    /// <param name="to">The last step ends at or after this time.</param>
+    /// <param name="step">The length of a step, in whole seconds.</param>
     /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
     public ChartBuilder(DateTimeOffset from, DateTimeOffset to, TimeSpan step)
     {
@@ -29,7 +29,7 @@ public sealed class ChartBuilder
     public DateTimeOffset End => from + (step * steps.Length);
 
     /// <summary>Counts executions of one step, numbered from 0.</summary>
-    /// <param name="lateness">In milliseconds; null: they did not start, or were due in another time than that in which they ran.</param>
+    /// <param name="lateness">In milliseconds. Null for executions that did not start, and for backfills.</param>
     public void Add(int number, Outcome outcome, long? lateness, int count)
     {
         var to = steps[number];
@@ -37,8 +37,8 @@ public sealed class ChartBuilder
         if (lateness is { } late) CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, Rounded(late), out _) += count;
     }
 
-    /// <summary>Counts one execution. One that was not due within the steps is left out.</summary>
-    /// <param name="count">-1 takes back one that is counted before or afterwards.</param>
+    /// <summary>Counts one execution, unless its due time is outside the chart.</summary>
+    /// <param name="count">Pass -1 to cancel an execution that is counted elsewhere.</param>
     public void Add(RecordedExecution execution, int count = 1)
     {
         var due = execution.Id.Due;
@@ -53,7 +53,7 @@ public sealed class ChartBuilder
     private static ImmutableSortedDictionary<T, int> Counted<T>(Dictionary<T, int> counts)
         where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
 
-    /// <summary>To three digits, so that few different ones are counted however late things were.</summary>
+    /// <summary>Keeps three significant digits, to bound the number of distinct values.</summary>
     private static long Rounded(long milliseconds)
     {
         if (milliseconds < 1_000) return milliseconds;
@@ -80,7 +80,7 @@ public sealed class ChartBuilder
     {
         public Dictionary<Outcome, int> Outcomes { get; } = [];
 
-        /// <summary>How many were this many milliseconds late.</summary>
+        /// <summary>The number of executions for each lateness in milliseconds.</summary>
         public Dictionary<long, int> Lateness { get; } = [];
     }
 }

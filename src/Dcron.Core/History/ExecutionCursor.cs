@@ -3,10 +3,7 @@ using System.Globalization;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// A place in a list of one job's executions, newest due time first: behind that execution. It names the execution and not a count, so
-/// it stays right while executions are added and trimmed. Text for clients to hand back, not to read.
-/// </summary>
+/// <summary>A position after one execution in a job's list, which is sorted newest first. It identifies the execution rather than an offset, so it stays valid while executions are added and trimmed. Clients treat its text as opaque.</summary>
 public readonly record struct ExecutionCursor(DateTimeOffset Due, string Suffix)
 {
     public static ExecutionCursor Behind(ExecutionId id) => new(id.Due, id.Suffix ?? "");
@@ -22,12 +19,12 @@ public readonly record struct ExecutionCursor(DateTimeOffset Due, string Suffix)
         return true;
     }
 
-    /// <exception cref="FormatException">The text is no cursor.</exception>
+    /// <exception cref="FormatException">The text is not a valid cursor.</exception>
     public static ExecutionCursor Parse(string text) =>
         TryParse(text, out var cursor) ? cursor
         : throw new FormatException($"'{text}' is not a valid cursor. Pass the 'next' value of the previous page, or omit it.");
 
-    /// <summary>Whether an execution of the job comes after this place in the list.</summary>
+    /// <summary>Whether the execution comes after this position in the list.</summary>
     public bool Precedes(ExecutionId id) =>
         id.Due < Due || (id.Due == Due && string.CompareOrdinal(id.Suffix ?? "", Suffix) < 0);
 

@@ -4,38 +4,32 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// What may be told of an execution: the one rule for every face. There is an outcome once the scheduler has closed the execution, and then it is that
-/// of all its attempts, also of those that the history has not recorded yet.
-/// </summary>
-/// <remarks>
-/// Both are asked one after the other, and the world goes on in between. The history has to be read first: then whatever it lacks of an execution
-/// that the scheduler calls closed is among what the scheduler remembers of it.
-/// </remarks>
+/// <summary>Merges the scheduler's and the history's data on an execution, in the same way for every interface. An execution has an outcome once the scheduler closes it. That outcome covers all attempts, including those not recorded yet.</summary>
+/// <remarks>The two sources are not read atomically, so read the history first. Anything that it lacks of a closed execution is then still in the scheduler's memory.</remarks>
 public static class ExecutionFacts
 {
-    /// <summary>The scheduler remembers what it has closed for so long, and longer where it had several attempts and the history lacks some of them.</summary>
+    /// <summary>How long the scheduler remembers a closed execution. It keeps one with several attempts longer if the history lacks some.</summary>
     public static readonly TimeSpan RecordUnderWay = TimeSpan.FromMinutes(1);
 
-    /// <param name="recorded">As the history has it; null: it has nothing of it.</param>
-    /// <param name="open">As the scheduler has it, asked after the history; null: it is not open.</param>
-    /// <param name="closed">As the scheduler closed it a while ago, every attempt with its result; null: it does not remember it.</param>
-    /// <returns>Null: nobody knows of it.</returns>
+    /// <param name="recorded">The history's record, or null if there is none.</param>
+    /// <param name="open">The scheduler's view, read after the history. Null if the execution is not open.</param>
+    /// <param name="closed">The execution as the scheduler recently closed it, with all results. Null if it is no longer in memory.</param>
+    /// <returns>Null if neither source knows the execution.</returns>
     public static ExecutionView? Of(RecordedExecution? recorded, ExecutionView? open, ExecutionView? closed, bool withOutput = true)
     {
         if (open is not null) return ExecutionViews.Of(open, recorded, withOutput);
         if (closed is null) return recorded is null ? null : ExecutionViews.Of(recorded, withOutput);
         var view = ExecutionViews.Of(Whole(recorded, closed), withOutput);
         if (!withOutput || IsRecorded(recorded, closed)) return view;
-        // What an attempt wrote comes with its record: until then it is not known, which is not the same as nothing.
+        // Output arrives with the attempt's record. Until then it is unknown (null), not empty.
         AttemptView Known(AttemptView a) => Has(recorded, a.Id) ? a : a with { Output = null };
         return view with { Attempts = [.. view.Attempts.Select(Known)] };
     }
 
-    /// <summary>Whether the history has every attempt of what the scheduler has closed.</summary>
+    /// <summary>Whether the history has every attempt of the closed execution.</summary>
     public static bool IsRecorded(RecordedExecution? recorded, ExecutionView closed) => closed.Attempts.All(a => Has(recorded, a.Id));
 
-    /// <summary>What is recorded of a job's due times, and what will be of those that the scheduler has closed.</summary>
+    /// <summary>Adds the closed executions and attempts that the history has not recorded yet.</summary>
     public static RecordedRange Whole(RecordedRange recorded, IEnumerable<ExecutionView> closed, DateTimeOffset after, DateTimeOffset through)
     {
         var byId = recorded.Executions.ToDictionary(e => e.Id);
@@ -45,14 +39,14 @@ public static class ExecutionFacts
     }
 
     /// <summary>One page of a job's executions, newest due time first.</summary>
-    /// <param name="recorded">As the history has it from the same place on.</param>
-    /// <param name="open">All of them.</param>
-    /// <param name="closed">All that the scheduler remembers.</param>
-    /// <param name="behind">Where the page begins; null: with the newest.</param>
+    /// <param name="recorded">The history's page from the same cursor.</param>
+    /// <param name="open">All of the job's open executions.</param>
+    /// <param name="closed">All closed executions that the scheduler remembers.</param>
+    /// <param name="behind">The cursor after which the page begins, or null for the first page.</param>
     public static Page<ExecutionView> PageOf(
         Page<RecordedExecution> recorded, IEnumerable<ExecutionView> open, IEnumerable<ExecutionView> closed, ExecutionCursor? behind, int limit)
     {
-        // Those that lie beyond the end of this page of the history belong to a later one.
+        // Executions beyond the end of the history's page belong to a later page.
         var end = recorded is { Next: not null, Items: [.., var last] } ? ExecutionCursor.Behind(last.Id) : (ExecutionCursor?)null;
         bool IsHere(ExecutionView e) => behind?.Precedes(e.Id) != false && end?.Precedes(e.Id) != true;
         var records = recorded.Items.ToDictionary(e => e.Id);

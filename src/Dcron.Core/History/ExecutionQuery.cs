@@ -3,31 +3,31 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>Which executions of the history are meant, of whatever job. What is not said does not matter.</summary>
+/// <summary>A filter for executions in the history, across all jobs. Unset properties match everything.</summary>
 public sealed record ExecutionQuery
 {
     public static readonly ExecutionQuery All = new();
 
     public JobId? Job { get; init; }
 
-    /// <summary>At least one of its attempts was given to that node.</summary>
+    /// <summary>Matches executions with at least one attempt on this node.</summary>
     public string? Node { get; init; }
 
-    /// <summary>One of these; none: any.</summary>
+    /// <summary>Matches any of these outcomes, or all outcomes if empty.</summary>
     public ImmutableArray<Outcome> Outcomes { get; init; } = [];
 
     public Trigger? Trigger { get; init; }
 
-    /// <summary>Due then or later.</summary>
+    /// <summary>The earliest due time, inclusive.</summary>
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>Due then or earlier.</summary>
+    /// <summary>The latest due time, inclusive.</summary>
     public DateTimeOffset? To { get; init; }
 
-    /// <summary>The output of one of its attempts has this text, in whatever case.</summary>
+    /// <summary>Text that the output of an attempt must contain, ignoring case.</summary>
     public string? Output { get; init; }
 
-    /// <summary>Apart from <see cref="Matches"/>, since what is listed has no output.</summary>
+    /// <summary>Separate from <see cref="Matches"/>, because listed executions have no output.</summary>
     public bool MatchesOutput(RecordedExecution execution) =>
         Output is null || execution.Attempts.Any(a => a.Output.Contains(Output, StringComparison.OrdinalIgnoreCase));
 

@@ -3,20 +3,20 @@ using System.Collections.Immutable;
 namespace Dcron.Core.History;
 
 /// <summary>Executions counted by due time, in steps of equal length.</summary>
-/// <param name="Steps">All of them, oldest first, also those in which nothing was due.</param>
+/// <param name="Steps">All steps, oldest first, including empty ones.</param>
 public sealed record HistoryChart(TimeSpan Step, ImmutableArray<ChartStep> Steps)
 {
-    /// <summary>A day in minutes, and some.</summary>
+    /// <summary>Enough for a day in one-minute steps, with some margin.</summary>
     public const int MaxSteps = 2_000;
 }
 
-/// <param name="From">The step begins with this instant and ends before the next one's.</param>
-/// <param name="Outcomes">How many executions ended how; outcomes that none had are left out.</param>
-/// <param name="Lateness">Of those that started, backfilled ones aside; null: none did.</param>
+/// <param name="From">The inclusive start of the step.</param>
+/// <param name="Outcomes">The number of executions per outcome. Zero counts are omitted.</param>
+/// <param name="Lateness">The lateness of the started executions, excluding backfills. Null if there are none.</param>
 public sealed record ChartStep(DateTimeOffset From, ImmutableSortedDictionary<Outcome, int> Outcomes, ChartLateness? Lateness)
 {
     public int Total => Outcomes.Values.Sum();
 }
 
-/// <summary>How long after their due times executions started: exact below a second, above it in three digits.</summary>
+/// <summary>Start delay statistics. Values are exact below one second, and have three significant digits above.</summary>
 public sealed record ChartLateness(TimeSpan Median, TimeSpan P99, TimeSpan Worst);

@@ -1,9 +1,6 @@
 namespace Dcron.Core.History;
 
-/// <summary>
-/// Merges neighbouring entries of one job, so that <see cref="HistoryShares"/> can plan for millions of rows in little memory. A group holds at most
-/// a sixteenth of the records and output that are newer. The newest entries therefore stay single, and a cut between groups is at most that much too deep.
-/// </summary>
+/// <summary>Merges adjacent entries of one job, so that <see cref="HistoryShares"/> can plan for millions of rows in little memory. A group's size is at most 1/16 of all newer records and output. The newest entries therefore stay separate, and a cut between groups evicts at most 1/16 too much.</summary>
 public sealed class HistoryEntryGroups
 {
     private const int Precision = 16;
@@ -14,7 +11,7 @@ public sealed class HistoryEntryGroups
     /// <summary>Newest first. A group has the due time of its newest entry.</summary>
     public IReadOnlyList<HistoryEntry> Groups => groups;
 
-    /// <param name="entry">Older than all that were added before, and of the same kind.</param>
+    /// <param name="entry">Must be older than all previously added entries, and of the same kind.</param>
     public void Add(HistoryEntry entry)
     {
         if (groups is [.., var last])

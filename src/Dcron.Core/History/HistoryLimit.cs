@@ -1,6 +1,6 @@
 namespace Dcron.Core.History;
 
-/// <summary>A size limit of the history, and how every store divides it. <see cref="HistoryShares"/> divides the room of the rows among jobs.</summary>
+/// <summary>A size limit for the history, and its split between packs and rows. <see cref="HistoryShares"/> divides the rows' part among jobs.</summary>
 /// <param name="Setting">Its name in the configuration, for messages.</param>
 public sealed record HistoryLimit(string Setting, long Bytes)
 {
@@ -9,10 +9,10 @@ public sealed record HistoryLimit(string Setting, long Bytes)
     /// <summary>How much a node may write before it measures the history again. An eviction also frees this much extra, so that evictions are rare.</summary>
     public long Slack => Bytes / 20;
 
-    /// <summary>The most that packs may take. Rows get what packs leave.</summary>
+    /// <summary>The maximum total size of packs. Rows get the remainder.</summary>
     public long ForPacks => Bytes / 2;
 
-    /// <summary>Replaces evicted output. ASCII, so its length is its size.</summary>
+    /// <summary>The note that replaces evicted output. It is ASCII, so its length equals its size in bytes.</summary>
     public string OutputRemoved => $"{RemovedPrefix}{Setting}]\n";
 
     public static bool IsOutputRemoved(string output) => output == OutputNotes.Deleted || output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
@@ -21,13 +21,13 @@ public sealed record HistoryLimit(string Setting, long Bytes)
 
     public static HistoryLimit InSql(long bytes) => new("dcron.history.sql.max-size", bytes);
 
-    /// <summary>The due time through which packed results must be deleted. Null: the packs fit.</summary>
+    /// <summary>The due time through which packed results must be deleted, or null if the packs fit.</summary>
     /// <param name="sizes">The bytes of the packs, by their last due time.</param>
     public long? PackExcess(IReadOnlyDictionary<long, long> sizes)
     {
         if (sizes.Values.Sum() <= ForPacks) return null;
 
-        // A tenth is left for the last runs of jobs that have none later.
+        // Reserve a tenth for the last runs of jobs that have no later run.
         var kept = 0L;
         foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
             if ((kept += size) > ForPacks - (ForPacks / 10)) return due;

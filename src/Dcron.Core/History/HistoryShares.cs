@@ -1,10 +1,10 @@
 namespace Dcron.Core.History;
 
 /// <summary>The size of one attempt or skip in the history, or of a group of them.</summary>
-/// <param name="Due">Entries with the same due time stay or go together.</param>
+/// <param name="Due">Entries with the same due time are kept or evicted together.</param>
 public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordBytes, long OutputBytes);
 
-/// <summary>What stays of a job's history: its newest <paramref name="Records"/> entries, the newest <paramref name="Outputs"/> of them with output.</summary>
+/// <summary>The retained part of a job's history: its newest <paramref name="Records"/> entries, of which the newest <paramref name="Outputs"/> keep their output.</summary>
 public readonly record struct HistoryCut(int Records, int Outputs, long Bytes);
 
 /// <summary>
@@ -14,7 +14,7 @@ public readonly record struct HistoryCut(int Records, int Outputs, long Bytes);
 public static class HistoryShares
 {
     /// <param name="jobs">The entries of each job, newest first.</param>
-    /// <returns>For each job what stays. Together that never exceeds the limit.</returns>
+    /// <returns>The retained part of each job's history. The total never exceeds the limit.</returns>
     public static HistoryCut[] Plan(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
     {
         var (fits, tooLarge) = (0L, limit + 1);
@@ -48,7 +48,7 @@ public static class HistoryShares
             if (job[i].IsRun) lastRun = i;
         }
 
-        // Half of the share is reserved for output: otherwise a job with very many runs would not even keep its latest.
+        // Half of the share is reserved for output. Otherwise a job with very many runs would lose even its latest output.
         var (outputs, room) = (0, Math.Max(share - recordBytes, share / 2));
         while (outputs < job.Count && (room -= job[outputs].OutputBytes) >= 0) outputs++;
 

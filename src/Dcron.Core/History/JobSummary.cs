@@ -3,14 +3,14 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>What the history has of one job in a time range. Successes are nearly all of it, so they are reduced to their due times.</summary>
-/// <param name="Successes">Due times that have only the scheduled execution, of which every attempt succeeded. Oldest first.</param>
-/// <param name="Others">The executions of all other due times, without output and overrides; the skips; and how far the job is trimmed.</param>
+/// <summary>A job's history in a time range. Successes make up nearly all of it, so only their due times are kept.</summary>
+/// <param name="Successes">Due times whose only execution is the scheduled one, with all attempts successful. Oldest first.</param>
+/// <param name="Others">All other executions (without output and overrides), the skips, and the retention cutoff.</param>
 public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, RecordedRange Others)
 {
     public static readonly RecordedRange NoOthers = new([], []);
 
-    /// <summary>The summary has no content, and the job has to be read by itself.</summary>
+    /// <summary>If true, the summary is empty and the job's history must be read separately.</summary>
     public bool IsOmitted { get; init; }
 
     public static JobSummary Empty(JobId job) => new(job, [], NoOthers);
@@ -39,7 +39,7 @@ public readonly record struct DueSeries(long First, long Step, int Count)
         for (var i = 0; i < Count; i++) dueTimes.Add(First + (Step * i));
     }
 
-    /// <summary>False: the due time does not continue the series.</summary>
+    /// <summary>Returns false if the due time does not continue the series.</summary>
     internal static bool TryExtend(ref DueSeries series, long due)
     {
         if (series.Count == 0) series = new DueSeries(due, 0, 1);
