@@ -109,17 +109,30 @@ public static class OutcomeCheck
     }
 
     // StartedThrough covers only the job's own due times. This check relies on executors receiving orders in planning order.
-    private static bool IsLaterRunRunning(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
-        job.Open.Any(other => other.Due > open.Due && !other.Forced && IsRunning(other, context) && other.Attempts.Any(one =>
-            one.On == attempt.On && one.Id.Number == 1 && one.StartAt > attempt.StartAt && one.PlannedAt > attempt.PlannedAt));
+    private static bool IsLaterRunRunning(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context)
+    {
+        foreach (var other in job.Open)
+        {
+            var isLaterAndRunning = other.Due > open.Due && !other.Forced && IsRunning(other, context);
+            if (isLaterAndRunning && other.Attempts.Any(IsPlannedLaterOnSameNode)) return true;
+        }
+
+        return false;
+
+        bool IsPlannedLaterOnSameNode(OpenAttempt candidate) =>
+            candidate.On == attempt.On && candidate.Id.Number == 1 && candidate.StartAt > attempt.StartAt && candidate.PlannedAt > attempt.PlannedAt;
+    }
 
     private static bool IsRunning(OpenExecution open, IOutcomeContext context) => open.Attempts.Any(one => context.StartOf(one.Id) is not null);
 
     // Such a wait is not a problem, because the earlier run is checked separately.
-    private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context) =>
-        OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null
-        || (job.Definition.Overlap != OverlapPolicy.Allow && !open.Forced
-            && job.Open.Any(other => other.Id != open.Id && IsRunning(other, context)));
+    private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context)
+    {
+        if (OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null) return true;
+        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced) return false;
+
+        return job.Open.Any(other => other.Id != open.Id && IsRunning(other, context));
+    }
 
     private static JobProblem? MissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {

@@ -31,11 +31,14 @@ public sealed record ExecutionQuery
     public bool MatchesOutput(RecordedExecution execution) =>
         Output is null || execution.Attempts.Any(a => a.Output.Contains(Output, StringComparison.OrdinalIgnoreCase));
 
-    public bool Matches(RecordedExecution execution) =>
-        (Job is not { } job || execution.Id.Job == job)
-        && (Node is null || execution.Attempts.Any(a => a.Id.Node == Node))
-        && (Trigger is not { } trigger || execution.Attempts[0].Trigger == trigger)
-        && (From is not { } from || execution.Id.Due >= from)
-        && (To is not { } to || execution.Id.Due <= to)
-        && (Outcomes.IsEmpty || Outcomes.Contains(ExecutionViews.Decisive(execution).Result.Outcome));
+    public bool Matches(RecordedExecution execution)
+    {
+        if (Job is { } job && execution.Id.Job != job) return false;
+        if (Node is not null && !execution.Attempts.Any(a => a.Id.Node == Node)) return false;
+        if (Trigger is { } trigger && execution.Attempts[0].Trigger != trigger) return false;
+        if (From is { } from && execution.Id.Due < from) return false;
+        if (To is { } to && execution.Id.Due > to) return false;
+
+        return Outcomes.IsEmpty || Outcomes.Contains(ExecutionViews.Decisive(execution).Result.Outcome);
+    }
 }
