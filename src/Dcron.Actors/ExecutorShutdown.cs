@@ -24,7 +24,7 @@ public static class ExecutorShutdown
         await drained.WaitAsync(LastChance, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var asked = executor.Ask<NodeAttempts>(new AskAttempts(int.MaxValue), TimeSpan.FromMinutes(1));
         await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // The answer includes the plain lines, which belong to another actor system.
+        // Exclude per-node lines, which belong to another actor system.
         var lines = (crontabs?.Attempts ?? []).Select(line => line.Id).ToHashSet();
         if (!asked.IsCompletedSuccessfully || (await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id))) return;
         _ = CoordinatedShutdown.Get(system).Run(ReasonOf(isRestart), CoordinatedShutdown.PhaseServiceUnbind);

@@ -11,14 +11,10 @@ using Dcron.Core.Health;
 
 namespace Dcron.Actors.Health;
 
-/// <summary>
-/// Feeds the <see cref="StallDetector"/>; a child of the scheduler, one per term. It waits for nobody, since a missing answer is evidence too.
-/// Each report goes to the log, the metrics and the scheduler, which serves it to clients and to the alerts. It stores nothing: its successor
-/// detects a continuing stall again.
-/// </summary>
+/// <summary>Feeds the <see cref="StallDetector"/>, as a child of each term's scheduler. It never waits for a response, because a missing one is evidence too. Reports go to the log, the metrics and the scheduler, which serves them to clients and alerts. It persists nothing: its successor detects a continuing stall again.</summary>
 internal sealed class StallMonitor : UntypedActor
 {
-    /// <summary>They share one message with the rest of the scheduler's status.</summary>
+    /// <summary>Stalls must fit in one message with the rest of the scheduler's status.</summary>
     private const int MaxStallsShown = 100;
 
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(2);
@@ -77,7 +73,7 @@ internal sealed class StallMonitor : UntypedActor
 
         Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}").Tell(new AskNodes(), Self);
         foreach (var node in detector.NodesToProbe) Probe(node, now);
-        // A partition that was stuck finds many of these queries, and must not make a sample for each.
+        // Queries expire, so that a partition that was stuck does not compute a sample for each queued one.
         var expiresAt = now + times.StallAfter;
         foreach (var (index, partition) in partitions.Index())
             partition.Tell(new PartitionQuery((state, at) => new Sampled(index, at > expiresAt ? null : state.SampleWork(at)), Self));
@@ -105,7 +101,7 @@ internal sealed class StallMonitor : UntypedActor
         loggedCauses = causes;
     }
 
-    /// <param name="Sample">Null: the query had expired.</param>
+    /// <param name="Sample">Null if the query had expired.</param>
     private sealed record Sampled(int Partition, WorkSample? Sample) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Probed(string Node, ExecutorProbe Probe) : INoSerializationVerificationNeeded, IDeadLetterSuppression;

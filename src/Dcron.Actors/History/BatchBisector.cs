@@ -3,16 +3,13 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>The store works, but does not take one of the records: repeating it is of no use, and the others must not wait for it.</summary>
+/// <summary>The store is available but rejects one of the records. Retrying is pointless, and the other records must not wait for it.</summary>
 public sealed class RecordRefusedException(string message, Exception inner) : Exception(message, inner);
 
-/// <summary>
-/// Writes what a store takes of a batch. Where it refuses, halves are tried, down to the record that is to blame: that one is written
-/// without its output, or set aside.
-/// </summary>
+/// <summary>Writes a batch. If the store rejects it, bisects it to find the offending record, which is then written without its output or dropped.</summary>
 internal static class BatchBisector
 {
-    /// <returns>What became of each record that was refused, in words; mostly nothing.</returns>
+    /// <returns>A message for each rejected record, usually none.</returns>
     public static async Task<IReadOnlyList<string>> WriteAsync(IExecutionStore store, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips, CancellationToken cancel)
     {
         try

@@ -2,10 +2,10 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>Reduces the batches of one write to one record per attempt and per skip. Serves one write at a time.</summary>
+/// <summary>Reduces the batches of one write to one record per attempt and per skip. Not thread-safe.</summary>
 internal sealed class BatchCoalescer
 {
-    /// <summary>Reused, since a new one for each write would be most of what a packed result allocates.</summary>
+    /// <summary>Reused, because a new dictionary per write would dominate the allocations for packed results.</summary>
     private readonly Dictionary<AttemptId, AttemptRecord> best = [];
 
     public List<AttemptRecord> AttemptsOf(List<WriteQueue.Batch> batches)

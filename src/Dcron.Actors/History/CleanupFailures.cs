@@ -14,7 +14,7 @@ internal sealed class CleanupFailures
     private readonly Dictionary<CleanupTask, (DateTimeOffset Since, string Reason)> failing = [];
     private readonly HashSet<JobId> untrimmed = [];
 
-    /// <summary>Describes the oldest failure. Empty: there is none.</summary>
+    /// <summary>Describes the oldest failure, or is empty.</summary>
     public string Warning => failing.Count > 0 && failing.Values.MinBy(failure => failure.Since) is var (since, reason)
         ? $"History cleanup has been failing since {since:u}, so the history may keep growing. {reason}"
         : "";

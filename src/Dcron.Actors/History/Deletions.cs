@@ -3,10 +3,9 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>Jobs whose whole history is to go because somebody asked for it, and who waits for that. One job at a time, in the order of asking.</summary>
+/// <summary>Pending requests to delete a job's entire history, processed one job at a time in request order.</summary>
 internal sealed class Deletions
 {
-    /// <summary>Nothing of the job is kept.</summary>
     public static readonly HistoryPolicy Nothing = new(0, null);
 
     private readonly List<JobId> jobs = [];
@@ -27,7 +26,7 @@ internal sealed class Deletions
         waiting.Add(asker);
     }
 
-    /// <summary>The history of that job is gone, or cannot be deleted: whoever asked hears so.</summary>
+    /// <summary>Sends the result of a job's deletion to all its requesters.</summary>
     public void Answer(JobId job, object answer)
     {
         jobs.Remove(job);

@@ -2,22 +2,15 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// How much a record of an attempt can be trusted, against another record of the same attempt. Records arrive late, twice and out of
-/// order: a node that was thought lost reports after all, or a sender that had to drop output repeats what was recorded with it.
-/// </summary>
+/// <summary>Ranks records of the same attempt by reliability. Records can arrive late, twice and out of order: a node that was presumed lost may report after all, or a sender may resend a record after dropping its output.</summary>
 public static class Evidence
 {
-    /// <summary>
-    /// Of two records of one attempt the greater evidence stays, and among equals the later. What was seen beats what was concluded
-    /// (Lost is a conclusion), then a record that knows the start beats one that does not, then one with output beats one without.
-    /// Deleted output beats output, so that a repeated record cannot bring it back.
-    /// </summary>
+    /// <summary>Scores a record. The higher score wins, and the later record wins a tie. An observed result beats an inferred one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so that a resent record cannot restore it.</summary>
     public static int Of(AttemptRecord record) => Of(record.Result) + record.Output switch { "" => 0, OutputNotes.Deleted => 2, _ => 1 };
 
-    /// <summary>The same for a result without its output.</summary>
+    /// <summary>Scores a result without its output.</summary>
     public static int Of(AttemptResult result) => (result.Outcome == Outcome.Lost ? 0 : 4) + (result.StartedAt is null ? 0 : 2);
 
-    /// <summary>The one of two records of the same attempt that stays.</summary>
+    /// <summary>Chooses which of two records of the same attempt to keep.</summary>
     public static AttemptRecord Better(AttemptRecord earlier, AttemptRecord later) => Of(later) >= Of(earlier) ? later : earlier;
 }

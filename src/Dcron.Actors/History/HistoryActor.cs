@@ -10,11 +10,7 @@ using Dcron.Core.History;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Writes and reads the history: one on every scheduler-role node, started with the node at /user/history. Executors and partitions send
-/// it what ended, clients ask it. It owns the store's only write at a time, and batches not yet written: those are unacknowledged, so
-/// when it dies or restarts their senders repeat them, here or on another node, and nothing is lost. It delays no launch.
-/// </summary>
+/// <summary>Writes and reads the history, at /user/history on every scheduler node. Executors and partitions send it results, and clients query it. It runs one write at a time. Queued batches are unacknowledged, so after a crash their senders resend them, to this node or another. It never delays a launch.</summary>
 public sealed class HistoryActor : UntypedActor
 {
     private const int MaxPage = 1_000;
@@ -55,7 +51,7 @@ public sealed class HistoryActor : UntypedActor
     private (string Reason, DateTimeOffset Since, int Times)? failure;
     private List<WriteQueue.Batch> writing = [];
 
-    /// <param name="maxAge">Whatever ended longer ago is removed; zero: nothing is for its age alone.</param>
+    /// <param name="maxAge">The maximum age of a finished record, or zero for no age limit.</param>
     public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge)
     {
         (this.store, this.clock, this.maxAge) = (store, clock, maxAge);
@@ -94,7 +90,7 @@ public sealed class HistoryActor : UntypedActor
             case TrimJobs m: trims.Review(m.Jobs); break;
             case AskHistoryHealth: Sender.Tell(Health()); break;
             case Done m when ReferenceEquals(m.By, this): Finish(m); break;
-            case Done: break; // of an instance before a restart; its batches come again
+            case Done: break; // From an instance before a restart. Its batches will be resent.
             case RetryDue: isBackingOff = false; Work(); break;
             case MinutePassed: EachMinute(); break;
             default: Unhandled(message); break;
@@ -133,7 +129,7 @@ public sealed class HistoryActor : UntypedActor
         }, stopping).PipeTo(Sender, Self, failure: e => new HistoryFailed(Innermost(e)));
     }
 
-    /// <summary>Starts the next thing the store has to do, if it is idle: open, write, trim. Trimming begins between writes, and none waits for it.</summary>
+    /// <summary>Starts the next store operation, if idle: open, write or trim. Trimming starts between writes and never blocks them.</summary>
     private void Work()
     {
         if (isBusy || isBackingOff) return;
@@ -241,7 +237,7 @@ public sealed class HistoryActor : UntypedActor
         then(result);
     }, reason => CleanupFailed(kind, jobs, reason));
 
-    // Writes go on: if the store is down, the next one says so.
+    // Writes continue. If the store is down, the next write reports it.
     private void CleanupFailed(CleanupTask kind, IReadOnlyCollection<JobId> jobs, string reason)
     {
         cleanup.Failed(kind, reason, clock.GetUtcNow(), jobs);
@@ -285,7 +281,7 @@ public sealed class HistoryActor : UntypedActor
 
     private static string Innermost(Exception e) => e is AggregateException { InnerException: { } inner } ? Innermost(inner) : e.Message;
 
-    /// <summary>What the store was doing has ended; <paramref name="Then"/> runs in the actor.</summary>
+    /// <summary>A store operation has finished. <paramref name="Then"/> runs in the actor.</summary>
     private sealed record Done(HistoryActor By, bool WasTrimming, Action Then) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record RetryDue : INoSerializationVerificationNeeded, IDeadLetterSuppression

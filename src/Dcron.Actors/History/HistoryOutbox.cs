@@ -5,15 +5,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// What a sender has to tell the history and has not heard back about: an executor's finished attempts, a partition's attempts and
-/// skips. Forms batches in order, repeats them until they are acknowledged, and turns to the next history node when one does not answer.
-/// Holds a bounded number of bytes: beyond it output is dropped, oldest first, and the record says so; facts go last. Not thread-safe.
-/// </summary>
-/// <remarks>
-/// A batch is at most 1,000 records that need a row and 1 MiB (about 5,000 plain ends). A record that exceeds <see cref="MessageSize.MaxBytes"/>
-/// is sent without its output.
-/// </remarks>
+/// <summary>A sender's unacknowledged history records: an executor's finished attempts, or a partition's attempts and skips. It batches them in order, resends them until they are acknowledged, and fails over to the next history node on a timeout. Over its size limit, it drops the oldest output first and notes that in the record. Records are dropped last. Not thread-safe.</summary>
+/// <remarks>A batch has at most 1,000 records that need a row, and at most 1 MiB (about 5,000 packable results). A record that exceeds <see cref="MessageSize.MaxBytes"/> is sent without its output.</remarks>
 public sealed class HistoryOutbox
 {
     public const int MaxBatchRecords = 1_000;
@@ -35,24 +28,24 @@ public sealed class HistoryOutbox
     private long lastNumber;
     private int target;
 
-    /// <param name="outputBound">Above this many bytes in all, output is dropped.</param>
-    /// <param name="factBound">Above this many bytes in all, and with no output left, the oldest records are given up.</param>
+    /// <param name="outputBound">The total size in bytes above which output is dropped.</param>
+    /// <param name="factBound">The total size in bytes above which the oldest records are dropped, once no output is left.</param>
     public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long factBound = 256L * 1024 * 1024) =>
         (this.outputBound, this.factBound) = (outputBound, factBound);
 
-    /// <summary>Records held, sent ones included.</summary>
+    /// <summary>The number of records, including those in flight.</summary>
     public int Count => waiting.Count + inFlight.Sum(f => f.Entries.Count);
 
     public long Bytes { get; private set; }
 
-    /// <summary>Everything that is not acknowledged, oldest first: what a snapshot of the sender has to keep.</summary>
+    /// <summary>All unacknowledged records, oldest first. The sender's snapshot must include them.</summary>
     public OutboxBatch Unacknowledged => Batch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
 
-    /// <summary>Records that lost their output here.</summary>
+    /// <summary>The number of records whose output was dropped.</summary>
     public long OutputsDropped { get; private set; }
 
-    /// <summary>Takes a record to send.</summary>
-    /// <returns>Attempts given up to stay within the bound, never to be recorded; empty unless the history has been away for very long.</returns>
+    /// <summary>Queues a record.</summary>
+    /// <returns>Attempts that were dropped to stay within the limit and will never be recorded. Empty except after a very long history outage.</returns>
     public IReadOnlyList<AttemptId> Add(AttemptRecord record)
     {
         var entry = new Entry(record);
@@ -64,8 +57,8 @@ public sealed class HistoryOutbox
     /// <inheritdoc cref="Add(AttemptRecord)"/>
     public IReadOnlyList<AttemptId> Add(SkipRecord skip) => Add(new Entry(skip));
 
-    /// <summary>The batch with this number is durable with the history.</summary>
-    /// <returns>What it held; null: it was acknowledged before.</returns>
+    /// <summary>Removes a batch that the history has stored durably.</summary>
+    /// <returns>The batch, or null if it was already acknowledged.</returns>
     public OutboxBatch? Acknowledge(long number)
     {
         var index = inFlight.FindIndex(f => f.Batch.Number == number);
@@ -76,10 +69,10 @@ public sealed class HistoryOutbox
         return flight.Batch;
     }
 
-    /// <summary>What is to be sent now: new batches, and again those unanswered for <see cref="AnswerWithin"/>. Ask often, once a second at least.</summary>
+    /// <summary>Returns the new batches, and those unacknowledged for <see cref="AnswerWithin"/>. Call it at least once a second.</summary>
     public IReadOnlyList<OutboxSend> Due(DateTimeOffset now)
     {
-        // A clock that was put back must not stop repetition.
+        // A clock that was set back must not stop the resends.
         var unanswered = inFlight.Where(f => now - f.SentAt >= AnswerWithin || now < f.SentAt).ToList();
         if (unanswered.Count > 0) target++;
         while (inFlight.Count < MaxInFlight && waiting.Count > 0)
@@ -135,7 +128,7 @@ public sealed class HistoryOutbox
             if (next.Attempt is null || PackEntry.NeedsRow(next.Attempt)) rows++;
         }
 
-        // Both queues are in the same order, so what was sent stands in front.
+        // Both queues have the same order, so the sent entries are at the front.
         while (waitingWithOutput.TryPeek(out var front) && front.Sent) waitingWithOutput.Dequeue();
 
         return new Flight(entries, Batch(++lastNumber, entries));
@@ -156,7 +149,7 @@ public sealed class HistoryOutbox
         public SkipRecord? Skip { get; }
         public int Bytes { get; private set; }
 
-        /// <summary>Part of a batch, or given up: no longer ours to change.</summary>
+        /// <summary>Whether the entry was batched or dropped. It must not be changed afterwards.</summary>
         public bool Sent { get; set; }
 
         public void DropOutput(string why)
@@ -174,9 +167,9 @@ public sealed class HistoryOutbox
     }
 }
 
-/// <summary>Records that travel, are stored and are acknowledged together.</summary>
+/// <summary>Records that are sent, stored and acknowledged together.</summary>
 public sealed record OutboxBatch(long Number, ImmutableArray<AttemptRecord> Attempts, ImmutableArray<SkipRecord> Skips);
 
 /// <summary>A batch to send now.</summary>
-/// <param name="Target">Which history node, counted up without end: the one at this index modulo how many there are.</param>
+/// <param name="Target">The index of the history node, to be taken modulo the number of nodes.</param>
 public sealed record OutboxSend(int Target, OutboxBatch Batch);

@@ -7,20 +7,20 @@ using Dcron.Core.History;
 
 namespace Dcron.Actors.History;
 
-/// <summary>Makes answers fit one message: a longer one would never arrive.</summary>
+/// <summary>Trims responses to fit in one message, because an oversized one would never arrive.</summary>
 internal static class HistoryReplies
 {
     private const int MaxReasonLength = 200;
 
-    /// <summary>The page, shorter where its executions have very many attempts; the cursor then names where it really ends.</summary>
-    /// <param name="behind">Makes the cursor of what comes after an execution.</param>
+    /// <summary>Shortens a page whose executions have too many attempts, and adjusts its cursor.</summary>
+    /// <param name="behind">Creates the cursor that continues after an execution.</param>
     public static ExecutionsListed Of(Page<RecordedExecution> page, Func<ExecutionId, string> behind)
     {
         var fit = MessageBudget.Take(page.Items.Select(Fit), MessageSize.Of, MessageSize.MaxBytes);
         return new ExecutionsListed(new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : behind(fit[^1].Id)));
     }
 
-    /// <summary>The execution; where all output does not fit, that of the latest attempts, and the rest counted as cut.</summary>
+    /// <summary>If not all output fits, keeps that of the latest attempts and counts the rest as truncated.</summary>
     public static ExecutionFound Of(RecordedExecution? execution) => new(execution is null ? null : Fit(execution));
 
     public static object Of(ReadRange asked, RecordedRange range)
@@ -35,7 +35,7 @@ internal static class HistoryReplies
             };
     }
 
-    /// <summary>The summaries behind the cursor. For another node, only the first of them by name that fit.</summary>
+    /// <summary>Returns the summaries after the cursor. A remote caller gets only as many as fit, in name order.</summary>
     public static SummaryRead Of(ReadSummary asked, ImmutableArray<JobSummary> all, bool isRemote)
     {
         var jobs = asked.Behind is { } behind ? all.RemoveAll(summary => summary.Job <= behind) : all;

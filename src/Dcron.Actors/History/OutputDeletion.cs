@@ -6,7 +6,7 @@ namespace Dcron.Actors.History;
 /// <summary>Replaces recorded output by a note, in any store. The records stay, so every due time is still accounted for.</summary>
 internal static class OutputDeletion
 {
-    // Writes of new results wait for one step.
+    // Small, because writes of new results wait for each step.
     private const int ExecutionsPerStep = 25;
 
     public static async Task<OutputDeleted> StepAsync(IExecutionStore store, DeleteOutput asked, CancellationToken cancel)

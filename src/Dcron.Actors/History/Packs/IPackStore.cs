@@ -6,45 +6,42 @@ using Dcron.Core.History;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Keeps packs, for several nodes at once. Due times are in Unix seconds, and ranges include both ends.</summary>
+/// <summary>Stores packs, and may be used by several nodes concurrently. Due times are in Unix seconds, and ranges are inclusive.</summary>
 public interface IPackStore
 {
-    /// <summary>So many packs can be replaced at once: etcd takes 128 conditions.</summary>
+    /// <summary>The maximum number of packs per replacement. etcd allows 128 conditions per transaction.</summary>
     const int MaxReplaced = 120;
 
-    /// <summary>The size limit of the whole history; null: there is none.</summary>
+    /// <summary>The size limit of the whole history, or null.</summary>
     HistoryLimit? Limit { get; }
 
-    /// <summary>Nothing that is due later is in a pack; null: nothing was ever packed.</summary>
+    /// <summary>Reads the upper bound on packed due times. Null if nothing was ever packed.</summary>
     Task<long?> HorizonAsync(CancellationToken cancel);
 
-    /// <summary>Moves the horizon, never back. From then on releases that know no packs refuse the store.</summary>
+    /// <summary>Advances the horizon, never backwards. Releases without pack support then refuse the store.</summary>
     Task ExtendAsync(long horizon, CancellationToken cancel);
 
-    /// <summary>The packs that touch a range, the greatest <see cref="Pack.Last"/> first, fetched as they are read.</summary>
+    /// <summary>Lazily reads the packs that overlap a range, in descending order of <see cref="Pack.Last"/>.</summary>
     IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, CancellationToken cancel);
 
-    /// <summary>
-    /// Writes <paramref name="fresh"/> and then removes what is left of <paramref name="old"/>, each in its order. A pack with the key of an old one
-    /// takes its place.
-    /// </summary>
-    /// <param name="old">Of one shelf, as they were read.</param>
-    /// <returns>False: one of the old was changed by somebody else. Then, as after a fault, a part may be done.</returns>
+    /// <summary>Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A pack with the key of an old one overwrites it.</summary>
+    /// <param name="old">Packs of one shelf, as they were read.</param>
+    /// <returns>False if another writer changed an old pack. The replacement may then be partial, as after an exception.</returns>
     Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel);
 
-    /// <summary>The due time through which ends have to go for lack of room; null: there is room.</summary>
+    /// <summary>The due time through which results must be evicted to free space, or null if there is enough.</summary>
     Task<long?> ExcessAsync(CancellationToken cancel);
 }
 
-/// <summary>A store with a row for each attempt and skip, and what <see cref="PackedHistory"/> has to ask it. Its answers leave out the packs.</summary>
+/// <summary>A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its results exclude packs.</summary>
 public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
 {
     IPackStore Packs { get; }
 
-    /// <summary>The order in which a search finds executions.</summary>
+    /// <summary>The sort order of a search's results.</summary>
     IComparer<ExecutionId> OrderOf(ExecutionQuery query);
 
-    /// <summary>As <see cref="IExecutionStore.SearchAsync"/>, but it is enough that one attempt has an outcome that is asked for.</summary>
+    /// <summary>Like <see cref="IExecutionStore.SearchAsync"/>, but matches an execution if any attempt has a requested outcome.</summary>
     Task<Page<RecordedExecution>> CandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel);
 
     Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel);
@@ -63,13 +60,13 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
         return summary.Build();
     }
 
-    /// <summary>The executions that have a row, and were due in that range of Unix seconds.</summary>
-    /// <param name="jobs">Null: of all jobs.</param>
+    /// <summary>Lists the executions that have a row and were due in a range of Unix seconds.</summary>
+    /// <param name="jobs">Null for all jobs.</param>
     Task<HashSet<ExecutionId>> IdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel);
 
-    /// <summary>Of those of the jobs that have skips: how many, and when the first was decided, in Unix milliseconds.</summary>
+    /// <summary>For each given job that has skips, returns their count and the time of the oldest decision, in Unix milliseconds.</summary>
     Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(IReadOnlyCollection<JobId> jobs, CancellationToken cancel);
 
-    /// <summary>Deletes each of these executions and the older ones of its job, at most so many rows of a job; returns the jobs that have more.</summary>
+    /// <summary>Deletes these executions and their jobs' older ones, up to <paramref name="most"/> rows per job. Returns the jobs with more to delete.</summary>
     Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IReadOnlyCollection<ExecutionId> newest, int most, CancellationToken cancel);
 }

@@ -2,8 +2,8 @@ using System.Buffers;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Makes packs of entries: a new one begins where shelf or slice changes, or the last is full.</summary>
-/// <param name="order">Of the first pack; each further one has the next.</param>
+/// <summary>Builds packs from entries. It starts a new pack when the shelf or slice changes, or the current one is full.</summary>
+/// <param name="order">The write order of the first pack. It is incremented for each further pack.</param>
 internal sealed class PackBuilder(long order) : IDisposable
 {
     private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(PackData.MaxLength);

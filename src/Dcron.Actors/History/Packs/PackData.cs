@@ -4,16 +4,16 @@ using System.IO.Compression;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>The data of a pack of ends, a storage contract: a byte for the format, its order, the length of its entries, and those in Brotli.</summary>
+/// <summary>The storage format of a pack: a format byte, the write order, the uncompressed length, and the Brotli-compressed entries.</summary>
 internal static class PackData
 {
-    /// <summary>Of the entries of a pack. Fits a request to etcd even where nothing repeats, and mostly stays off the large object heap.</summary>
+    /// <summary>The maximum uncompressed length. It fits in an etcd request even if incompressible, and mostly avoids the large object heap.</summary>
     public const int MaxLength = 256 * 1024;
 
     private const byte Format = 1;
     private const int Head = 13;
 
-    /// <summary>Of two entries for one attempt that in the pack of the greater order counts, and within a pack the later.</summary>
+    /// <summary>The pack's write order. Of two entries for one attempt, the higher order wins, or the later entry within a pack.</summary>
     public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(Checked(pack)[1..]);
 
     public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(Checked(pack)[9..]);
@@ -33,7 +33,7 @@ internal static class PackData
         return data;
     }
 
-    /// <returns>How many bytes.</returns>
+    /// <returns>The decompressed length.</returns>
     public static int Decompress(Pack pack, Span<byte> to)
     {
         if (!BrotliDecoder.TryDecompress(Checked(pack)[Head..], to, out var length) || length != LengthOf(pack)) throw Damaged(pack);
@@ -52,7 +52,7 @@ internal static class PackData
         $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.Last):u}) is damaged. "
         + "Restore the history from a backup, or delete that pack from the store.");
 
-    /// <summary>For one <c>foreach</c>.</summary>
+    /// <summary>A single-use enumerator over a pack's entries.</summary>
     internal ref struct Entries
     {
         private readonly byte[] buffer;

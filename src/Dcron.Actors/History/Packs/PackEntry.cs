@@ -5,15 +5,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// The bytes of one end in a pack: a storage contract. An entry needs no other, so it is moved from pack to pack without being read, and what repeats is
-/// left to compression.
-/// </summary>
-/// <remarks>
-/// The lengths of the entry, the job's name and the node's, two bytes each; a byte each for flags with trigger, second within the slice, and bucket; both
-/// names; then zigzag varints: revision, exit code, and in milliseconds planned and to start since due, started since to start, finished since started;
-/// then, where they are known, milliseconds of CPU and bytes of memory.
-/// </remarks>
+/// <summary>The storage format of one result in a pack. Entries are self-contained, so they move between packs without decoding. Redundancy is left to compression.</summary>
+/// <remarks>Layout: the lengths of the entry, job name and node name (two bytes each); flags with trigger, second within the slice, and bucket (one byte each); both names; then zigzag varints. These are the revision, the exit code, four millisecond offsets (planned and intended start from the due time, actual from intended start, finish from actual start), and optionally CPU milliseconds and memory bytes.</remarks>
 internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 {
     public const int MaxLength = 2_048;
@@ -24,7 +17,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 
     public ReadOnlySpan<byte> Bytes { get; } = bytes[..BinaryPrimitives.ReadUInt16LittleEndian(bytes)];
 
-    /// <summary>It only says that a later record of the attempt is in a row, and that earlier entries are void.</summary>
+    /// <summary>A tombstone invalidates earlier entries, because a later record of the attempt is stored in a row.</summary>
     public bool IsTombstone => (Bytes[6] & Tombstone) != 0;
 
     public long Due => slice + Bytes[7];
@@ -35,15 +28,15 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 
     public ReadOnlySpan<byte> Node => Bytes.Slice(Head + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
 
-    /// <summary>Whether it may have the id and the <see cref="Evidence"/> of a packed end: then packs have to say which is the later.</summary>
+    /// <summary>Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs must then record which one is later.</summary>
     public static bool Concerns(AttemptRecord record) =>
         record is { Id: { Number: 1, Execution.Suffix: "" or null }, Result: { Outcome: not Outcome.Lost, StartedAt: not null }, Output: "" }
         && record.Id.Node.Length <= LongestNode && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
 
-    /// <summary>False: the record can be packed, and then costs a store next to nothing.</summary>
+    /// <summary>False if the record can be packed, which costs the store almost nothing.</summary>
     public static bool NeedsRow(AttemptRecord record) => !(Concerns(record) && IsPlain(record));
 
-    /// <summary>Of one that <see cref="Concerns"/> packs: whether an entry says all of it.</summary>
+    /// <summary>Whether an entry can represent the whole record, given that <see cref="Concerns"/> is true.</summary>
     public static bool IsPlain(AttemptRecord record) => record is
     {
         Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
@@ -63,8 +56,8 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 
     public static InvalidDataException Damaged() => new("An entry in a pack of the history is damaged. Restore the history from a backup.");
 
-    /// <summary>Writes a plain end, or the tombstone for another.</summary>
-    /// <returns>How many bytes.</returns>
+    /// <summary>Writes a packable result, or a tombstone for any other.</summary>
+    /// <returns>The number of bytes written.</returns>
     public static int Write(AttemptRecord record, Span<byte> to)
     {
         var (execution, result) = (record.Id.Execution, record.Result);

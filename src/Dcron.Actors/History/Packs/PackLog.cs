@@ -3,26 +3,23 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// Writes packs. A write is one pack in the log, whatever jobs it is about. Since every read has to look through the log, it is folded now and then: sorted
-/// into one pack for each bucket.
-/// </summary>
+/// <summary>Appends each write to the log as one pack, regardless of its jobs. Every read must scan the log, so it is periodically folded, meaning sorted into one pack per bucket.</summary>
 internal sealed class PackLog(IPackStore store, TimeProvider clock)
 {
-    /// <summary>Some 100,000 ends, which are 400 a bucket.</summary>
+    /// <summary>About 100,000 results, or 400 per bucket.</summary>
     private const int FoldAtLength = 3 * 1024 * 1024;
 
-    /// <summary>Leaves room behind each write for the orders of the packs that it is folded into.</summary>
+    /// <summary>Reserves order values after each write for the packs that it is folded into.</summary>
     private const long OrderStep = 1_024;
 
     private readonly Lock counting = new();
     private long order;
     private (int Packs, long Length) unfolded;
 
-    /// <summary>By what this node wrote; others see to theirs.</summary>
+    /// <summary>Counts only this node's writes. Other nodes trigger their own folds.</summary>
     public bool IsFull => unfolded.Packs >= IPackStore.MaxReplaced || unfolded.Length >= FoldAtLength;
 
-    /// <param name="records">Of which each <see cref="PackEntry.Concerns"/> packs, in the order in which they came.</param>
+    /// <param name="records">Records for which <see cref="PackEntry.Concerns"/> is true, in arrival order.</param>
     public Task AppendAsync(List<AttemptRecord> records, CancellationToken cancel)
     {
         List<Pack> packs;
@@ -41,7 +38,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     {
         var log = await store.ReadAsync(Shelves.Log, Pack.Earliest, Pack.Latest, cancel).ToListAsync(cancel);
         foreach (var some in log.OrderBy(PackData.OrderOf).GroupBy(p => Pack.SliceStart(p.Last)).SelectMany(slice => slice.Chunk(IPackStore.MaxReplaced)))
-            if (!await store.ReplaceAsync(some, ByBucket(some), cancel)) break; // another node is at it
+            if (!await store.ReplaceAsync(some, ByBucket(some), cancel)) break; // Another node is folding.
         lock (counting) unfolded = default;
     }
 

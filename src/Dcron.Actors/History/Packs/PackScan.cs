@@ -3,21 +3,19 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// One read of the executions in packs, bucket by bucket. Ends move from the log to buckets, and from there to rows: who reads in that order misses none.
-/// </summary>
-/// <param name="jobs">Null: of all jobs.</param>
+/// <summary>Reads packed executions, bucket by bucket. Results move from the log to buckets and then to rows, so reading in that order misses none.</summary>
+/// <param name="jobs">Null for all jobs.</param>
 internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long from, long through)
 {
     private readonly PackedNames names = new(jobs);
 
-    /// <summary>By bucket, due time and job: what was read, and of which packs that are still to be read may hold more.</summary>
+    /// <summary>Results by bucket, due time and job, buffered while unread packs may hold more entries for them.</summary>
     private readonly SortedList<long, Dictionary<int, PackedEnd>>?[] open = new SortedList<long, Dictionary<int, PackedEnd>>?[Shelves.Buckets];
 
-    /// <summary>The earliest due time that is wanted; a reader that has found enough raises it.</summary>
+    /// <summary>The earliest due time to read. A caller that has found enough may raise it.</summary>
     public long From { get; set; } = from;
 
-    /// <summary>What packs hold of these executions.</summary>
+    /// <summary>Finds the packed results of these executions.</summary>
     public static async Task<Dictionary<ExecutionId, PackedEnd>> FindAsync(IPackStore store, IEnumerable<ExecutionId> ids, CancellationToken cancel)
     {
         var found = new Dictionary<ExecutionId, PackedEnd>();
@@ -33,7 +31,7 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
         return found;
     }
 
-    /// <summary>Each execution once; within a bucket the newest due time first.</summary>
+    /// <summary>Yields each execution once, with the newest due time first within a bucket.</summary>
     public IAsyncEnumerable<PackedEnd> ReadAsync(CancellationToken cancel) => ReadAsync(_ => (From, through), cancel);
 
     private async IAsyncEnumerable<PackedEnd> ReadAsync(Func<int, (long From, long Through)> rangeOf, [EnumeratorCancellation] CancellationToken cancel)

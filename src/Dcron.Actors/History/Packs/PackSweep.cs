@@ -1,8 +1,8 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>One try at deleting from the packs of a bucket what its jobs do not keep. After it no execution of theirs is both in packs and in rows.</summary>
-/// <param name="jobs">Null: all of the bucket.</param>
-/// <param name="through">Later due times are not looked at.</param>
+/// <summary>One attempt to delete expired results from a bucket's packs. Afterwards, no execution of the swept jobs is in both packs and rows.</summary>
+/// <param name="jobs">Null for all jobs of the bucket.</param>
+/// <param name="through">The last due time to examine.</param>
 internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? jobs, long through, Func<JobId, Retention> retentionOf)
 {
     private const int RowsPerWrite = 2_000;
@@ -10,16 +10,16 @@ internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? 
     private readonly PackedNames names = new(jobs);
     private readonly Dictionary<int, SweptJob> swept = [];
 
-    /// <summary>Those that had anything in packs.</summary>
+    /// <summary>The jobs that had packed results.</summary>
     public IReadOnlyCollection<SweptJob> Jobs => swept.Values;
 
-    /// <summary>Bytes of entries on the bucket's shelf that were looked through.</summary>
+    /// <summary>The uncompressed bytes scanned on the bucket's shelf.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Bytes of the log that were written again.</summary>
+    /// <summary>The bytes of the log that were rewritten.</summary>
     public long LogRewritten { get; private set; }
 
-    /// <returns>False: another node changed the same packs meanwhile.</returns>
+    /// <returns>False if another node changed the same packs concurrently.</returns>
     public async Task<bool> TryAsync(CancellationToken cancel)
     {
         var packs = new List<Pack>();
@@ -40,7 +40,7 @@ internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? 
         var marks = Jobs.Where(j => j.Deleted is not null).ToDictionary(j => j.Job.Value, j => j.Deleted!.Value);
         if (!await TrimMarks.RaiseAsync(rows.Packs, bucket, marks, cancel)) return false;
 
-        // The earlier first, so that what a tombstone made void does not outlast it.
+        // Rewrite older packs first, so that an entry never outlives the tombstone that invalidates it.
         var changes = packs.Where(p => p.First <= leavesThrough).OrderBy(PackData.OrderOf).Select(p => (Old: p, Left: Rest(p))).Where(c => c.Left != c.Old);
         foreach (var some in changes.GroupBy(c => c.Old.Shelf).SelectMany(shelf => shelf.Chunk(IPackStore.MaxReplaced)))
             if (!await rows.Packs.ReplaceAsync([.. some.Select(c => c.Old)], [.. some.Select(c => c.Left).OfType<Pack>()], cancel)) return false;
@@ -67,7 +67,7 @@ internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? 
         foreach (var entry in PackData.EntriesOf(pack)) JobOf(entry)?.Read(entry, names, order);
     }
 
-    /// <returns>What is left of it, under its key, so that no reader misses it; null: nothing.</returns>
+    /// <returns>The remaining entries under the same key, so that no reader misses them, or null if none remains.</returns>
     private Pack? Rest(Pack pack)
     {
         using var builder = new PackBuilder(PackData.OrderOf(pack));

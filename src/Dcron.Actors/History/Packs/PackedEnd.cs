@@ -4,7 +4,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>An entry that was read, and by <see cref="Other"/> all others of its execution. Due in Unix seconds, the rest in milliseconds.</summary>
+/// <summary>A decoded pack entry, linked by <see cref="Other"/> to the other entries of its execution. Due is in Unix seconds, and the other times in milliseconds.</summary>
 internal sealed class PackedEnd
 {
     public required JobId Job { get; init; }
@@ -21,15 +21,14 @@ internal sealed class PackedEnd
     public required long Finished { get; init; }
     public required ResourceUsage? Usage { get; init; }
 
-    /// <summary>The entry of the same execution that was read before this one: of another node, or sent twice. Mostly there is none.</summary>
+    /// <summary>The previously read entry of the same execution, from another node or a duplicate. Usually null.</summary>
     public PackedEnd? Other { get; set; }
 
     public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(Due));
 
-    /// <summary>Whether any end of the execution counts.</summary>
+    /// <summary>Whether the execution has a result that no tombstone invalidates.</summary>
     public bool Counts => Other is null ? !IsTombstone : Latest().Any(end => !end.IsTombstone);
 
-    /// <summary>The latest entry of each node.</summary>
     public IEnumerable<PackedEnd> Latest()
     {
         if (Other is null) return [this];
@@ -40,8 +39,8 @@ internal sealed class PackedEnd
 
     public IEnumerable<AttemptRecord> Records() => Latest().Where(end => !end.IsTombstone).Select(end => end.ToRecord());
 
-    /// <summary>The whole execution.</summary>
-    /// <param name="inRows">What rows hold of it, with output, which is evidence; null: nothing.</param>
+    /// <summary>Merges the packed results with the execution's rows.</summary>
+    /// <param name="inRows">The execution's rows, or null. They must include output, which affects their evidence score.</param>
     public RecordedExecution With(RecordedExecution? inRows)
     {
         if (inRows is null && Other is null) return new RecordedExecution(Id, [ToRecord()]);

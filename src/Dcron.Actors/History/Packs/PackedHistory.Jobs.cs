@@ -3,7 +3,7 @@ using Dcron.Core.History;
 
 namespace Dcron.Actors.History.Packs;
 
-// Reads of one job.
+// Queries for a single job.
 public sealed partial class PackedHistory
 {
     private static readonly Comparer<ExecutionId> OldestFirst =
@@ -53,7 +53,7 @@ public sealed partial class PackedHistory
         return all.Values;
     }
 
-    // Few have rows as well, and only until their job is trimmed next.
+    // Few packed executions also have rows, and only until their job's next trim.
     private async ValueTask<RecordedExecution> WithoutOutputAsync(PackedEnd packed, bool hasRows, CancellationToken cancel)
     {
         if (!hasRows) return packed.With(null);

@@ -5,7 +5,7 @@ using Dcron.Core.History;
 
 namespace Dcron.Actors.History.Packs;
 
-// Reads across jobs.
+// Queries across jobs.
 public sealed partial class PackedHistory
 {
     private const int MaxSearchTurns = 20;
@@ -53,11 +53,11 @@ public sealed partial class PackedHistory
         return summary.Build();
     }
 
-    /// <returns>Whole executions in order, with all that match up to the one that is named; null: up to the end.</returns>
+    /// <returns>Complete executions in order, including every match through <c>Last</c>, or through the end if that is null.</returns>
     private async Task<(List<RecordedExecution> Found, ExecutionId? Last)> CandidatesAsync(
         ExecutionQuery query, ExecutionId? behind, long horizon, int most, CancellationToken cancel)
     {
-        // Of an execution that matches, the node may be in a pack and the outcome in a row, or the other way round: rows are asked for one of the two.
+        // A match may have its node in a pack and its outcome in a row, or vice versa, so filter rows by only one of the two.
         var maySucceed = query.Outcomes.IsEmpty || query.Outcomes.Contains(Outcome.Succeeded);
         var ofRows = query with
         {
@@ -79,13 +79,13 @@ public sealed partial class PackedHistory
         var parts = await PackScan.FindAsync(packs, others.Select(e => e.Id).Where(id => id.Due.ToUnixTimeSeconds() <= horizon), cancel);
         foreach (var execution in await JoinAsync(parts.Values, others, cancel)) found[execution.Id] = execution;
 
-        // The row that has the text may have lost against a packed end.
+        // The row with the matching output may have been superseded by a packed result.
         foreach (var (id, part) in query.Output is null ? [] : parts)
             if (!query.MatchesOutput(part.With(await rows.FindAsync(id, cancel)))) found.Remove(id);
         return ([.. found.Values.OrderBy(e => e.Id, order)], last);
     }
 
-    /// <summary>The first so many behind one execution and through another, in order, of which a packed end is as asked for.</summary>
+    /// <summary>Finds the first executions in a range, in order, that have a packed result matching the query.</summary>
     private async Task<List<PackedEnd>> FirstPackedAsync(
         ExecutionQuery query, ExecutionId? behind, ExecutionId? last, long horizon, int most, CancellationToken cancel)
     {
@@ -118,7 +118,7 @@ public sealed partial class PackedHistory
         var (from, step, except) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, asked.Except.ToHashSet());
         var jobs = asked.Job is { } job ? new[] { job } : null;
 
-        // Of all jobs there may be millions of rows: only times that have packs are asked for, and of each row only a hash is held.
+        // All jobs together may have millions of rows, so query only slices that have packs, and keep only a hash per row.
         var withRows = new Dictionary<long, HashSet<int>>();
         await foreach (var end in new PackScan(packs, jobs, from, through).ReadAsync(cancel))
         {
@@ -127,7 +127,7 @@ public sealed partial class PackedHistory
             if (!withRows.TryGetValue(first, out var hashes))
                 withRows[first] = hashes = [.. (await rows.IdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode())];
 
-            // The rows will count their part as if it were the whole.
+            // The row query will count its part as a whole execution, so subtract that.
             var inRows = hashes.Count > 0 && hashes.Contains(end.Id.GetHashCode()) ? await rows.FindAsync(end.Id, cancel) : null;
             if (inRows is not null) chart.Add(inRows, count: -1);
             if (inRows is not null || end.Other is not null) chart.Add(end.With(inRows));
