@@ -9,7 +9,12 @@ public static class Evidence
     public static int Of(AttemptRecord record) => Of(record.Result) + record.Output switch { "" => 0, OutputNotes.Deleted => 2, _ => 1 };
 
     /// <summary>Scores a result without its output.</summary>
-    public static int Of(AttemptResult result) => (result.Outcome == Outcome.Lost ? 0 : 4) + (result.StartedAt is null ? 0 : 2);
+    public static int Of(AttemptResult result)
+    {
+        var observed = result.Outcome == Outcome.Lost ? 0 : 4;
+        var hasStart = result.StartedAt is null ? 0 : 2;
+        return observed + hasStart;
+    }
 
     /// <summary>Chooses which of two records of the same attempt to keep.</summary>
     public static AttemptRecord Better(AttemptRecord earlier, AttemptRecord later) => Of(later) >= Of(earlier) ? later : earlier;
