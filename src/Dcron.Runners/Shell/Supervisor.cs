@@ -10,22 +10,16 @@ using Dcron.Runners.Shell.Pam;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Runs one command in a session of its own, in a shim or, on Windows, in the node. The attempt ends when the main process ends: what it
-/// left in the background is not waited for and, unless the attempt was stopped, lives on as it would under cron.
-/// </summary>
+/// <summary>Runs one command in its own session, inside a shim or, on Windows, inside the node. The attempt ends with the main process. As under cron, background processes keep running unless the attempt was stopped.</summary>
 internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvider clock)
 {
-    /// <summary>
-    /// How long output is still taken after the main process has ended, where something in the background keeps it open. What comes later
-    /// is read and discarded, so that the background process does not get SIGPIPE.
-    /// </summary>
+    /// <summary>How long to capture output after the main process exits, if a background process keeps the pipe open. Later output is read and discarded, so that the background process does not get SIGPIPE.</summary>
     public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often memory is looked at.</summary>
+    /// <summary>Interval between memory samples.</summary>
     public static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(1);
 
-    // A timer of .NET takes about 49 days at most.
+    // A .NET timer supports at most about 49 days.
     private static readonly TimeSpan LongestGrace = TimeSpan.FromDays(40);
 
     // Without a sendmail, it only matters whether there is any output.
@@ -37,10 +31,10 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// <inheritdoc cref="Run.Used"/>
     public Action<ResourceUsage>? Used { get; init; }
 
-    /// <summary>After the run: nothing that the command left behind can write to its output any more, and sendmail has ended.</summary>
+    /// <summary>After the run, completes when leftover processes have closed the output and sendmail has exited.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk changes neither the outcome nor the time of the end.</summary>
+    /// <summary>Runs the command. Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk affects neither the outcome nor the end time.</summary>
     /// <param name="kill">Ends the grace period of a stopped command.</param>
     public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
     {
@@ -55,7 +49,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return end with { Reason = Hide(end.Reason) };
     }
 
-    /// <summary>After the run, and apart from it, so that sendmail changes neither the outcome nor the time of the end.</summary>
+    /// <summary>Mails the output. It is separate from the run, so that sendmail affects neither the outcome nor the end time.</summary>
     /// <param name="hurry">Ends the wait, but not the delivery.</param>
     public async Task MailAsync(RunEnd end, CancellationToken hurry)
     {
@@ -112,7 +106,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
     }
 
-    // A shell tells the signal that ended its command as a code.
+    // A shell reports its command's fatal signal as exit code 128 + signal.
     private static string? OutOfTime(ChildExit exit, AttemptLimits limits) =>
         limits.CpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
             ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.Section}.cpu-time"
@@ -133,7 +127,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         await FinishReadingAsync(pipes);
         await ended.CancelAsync();
         await feeding;
-        // What ended well just before it was to be killed has ended well.
+        // A command that succeeded just before the memory kill still counts as successful.
         return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : End(exit, stopped, launch, output);
     }
 
@@ -153,7 +147,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             Console = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
         };
 
-    /// <summary>Kills all of it once it holds too much. Returns why; null: it did not have to.</summary>
+    /// <summary>Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within the limit.</summary>
     private static async Task<string?> WatchMemoryAsync(ChildProcess child, long? limit, TimeProvider clock, CancellationToken ended)
     {
         if (limit is not { } most) return null;
@@ -169,13 +163,13 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
         catch (OperationCanceledException)
         {
-            // It has ended within its limit.
+            // The command ended within its limit.
         }
 
         return null;
     }
 
-    /// <summary>Waits for the main process, and after a stop for all of them. Returns what was done to stop it; null: it ended by itself.</summary>
+    /// <summary>Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or null if it exited on its own.</summary>
     private async Task<string?> WaitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         await Task.WhenAny(child.Exited, WhenAsked(stop, out var registration));
@@ -209,7 +203,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     private async Task FinishReadingAsync(List<OutputPipe> pipes)
     {
         output.Files?.ExpectRest();
-        // Something in the background may keep the pipe open. The attempt has ended all the same.
+        // A background process may keep the pipe open, but the attempt has ended.
         await OutputClosed.WaitCountedAsync(OutputGrace, clock);
         foreach (var pipe in pipes) pipe.Forget();
     }
@@ -222,7 +216,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
         catch (Exception fault) when (fault is OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // It did not want (all of) its input. That is its right: `head -1` does it.
+            // A command need not read all of its input, as with `head -1`.
         }
         finally
         {
@@ -235,7 +229,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         if (exit.StartFailure is { } why) return RunEnd.Failed($"not started: {why}");
         if (stopped is not null) return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
         if (exit.Code is 0) return RunEnd.Succeeded(0);
-        // A wrapper that fails before the command starts exits with codes that a job may list.
+        // A wrapper that fails before the command starts may exit with a code that the job lists as a success.
         if (exit.Code is { } code && launch.SuccessExitCodes.Contains(code) && RunAs.Failure(exit, output) is null) return RunEnd.Succeeded(code);
         return launch.RunAsUser is { } user && RunAs.Failure(exit, output) is { } failure
             ? RunEnd.Failed($"not started as '{user}': {failure}")

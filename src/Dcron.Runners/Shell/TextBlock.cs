@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>Arguments or variables as a process on Unix receives them: UTF-8 texts that each end with NUL.</summary>
+/// <summary>Encodes arguments or variables as a Unix process receives them: NUL-terminated UTF-8 strings.</summary>
 internal static class TextBlock
 {
     public static byte[] Of(IEnumerable<string> texts) => Encoding.UTF8.GetBytes(string.Join('\0', texts.Append("")));

@@ -5,10 +5,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// A process in a session, and so in a process group, of its own: the group can be signalled as a whole. Standard output and error are
-/// one pipe, so what it writes stays in order, unless they are to be told apart.
-/// </summary>
+/// <summary>A process in its own session and process group, so that the whole group can be signaled. Standard output and error share one pipe, which preserves their order, unless stderr lines must be marked.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixChild : ChildProcess
 {
@@ -67,7 +64,7 @@ internal sealed class UnixChild : ChildProcess
         }
     }
 
-    // The child's ends of the pipes are closed here at once, or their ends would never be seen.
+    // Closes the child's ends of the pipes immediately. Otherwise the reader would never see end of stream.
     private static int Spawn(Launch launch, AnonymousPipeServerStream output, AnonymousPipeServerStream? errors, AnonymousPipeServerStream? input)
     {
         using var outputEnd = output.ClientSafePipeHandle;
@@ -76,7 +73,7 @@ internal sealed class UnixChild : ChildProcess
         return PosixSpawn.Start(launch, outputEnd, errorsEnd, inputEnd);
     }
 
-    // On busy cores most short commands have ended by now. Waiting for a pipe makes a socket of it, which was a sixth of the runner's CPU.
+    // On a busy machine, most short commands have already exited. Reading synchronously avoids wrapping the pipe in a socket, which costs a sixth of the runner's CPU.
     private static Stream Drained(AnonymousPipeServerStream pipe)
     {
         var handle = (int)pipe.SafePipeHandle.DangerousGetHandle();
@@ -89,7 +86,7 @@ internal sealed class UnixChild : ChildProcess
         return all;
     }
 
-    /// <summary>Hands the streams over to a child of this process that leads its own session. Its end comes by <see cref="ReportEnd"/>.</summary>
+    /// <summary>Transfers the streams to a child of this process that leads its own session. Its exit must be reported through <see cref="ReportEnd"/>.</summary>
     public UnixChild FollowChild(int pid)
     {
         var child = new UnixChild(pid, output, input, unix) { errors = errors, SamplesMemory = true, isGrandchild = true };
@@ -104,7 +101,7 @@ internal sealed class UnixChild : ChildProcess
         exited.TrySetResult(exit);
     }
 
-    /// <summary>All of its processes were seen to hold so many bytes.</summary>
+    /// <summary>Records a memory sample of the process tree.</summary>
     public void Held(long bytes)
     {
         lock (gate) mostHeld = Math.Max(mostHeld, bytes);
@@ -117,12 +114,12 @@ internal sealed class UnixChild : ChildProcess
             if (reaped || (isGrandchild ? ProcessStat.Of(Pid) is null : LibC.HasEnded(Pid))) return false;
             isStopping = true;
             Session.Signal(Pid, LibC.SigTerm, unix);
-            Session.Signal(Pid, unix.SigCont, unix); // one that is stopped would not hear it
+            Session.Signal(Pid, unix.SigCont, unix); // a suspended process would not handle SIGTERM
             return true;
         }
     }
 
-    // A shell dies of SIGTERM at once, while the script that it started is still cleaning up. No signal announces the end of a grandchild.
+    // Polls, because no signal reports a grandchild's exit. A shell dies of SIGTERM immediately while its script may still be cleaning up.
     public override async Task AllEndedAsync()
     {
         await Exited;
@@ -134,7 +131,7 @@ internal sealed class UnixChild : ChildProcess
     {
         lock (gate)
         {
-            // No other process gets the session's number while its first process is not reaped, or another of its processes lives.
+            // The session id cannot be reused while its leader is unreaped or any of its processes is alive.
             if (!reaped || IsStillStopping()) Session.Signal(Pid, LibC.SigKill, unix);
             isStopping = false;
         }
@@ -145,7 +142,7 @@ internal sealed class UnixChild : ChildProcess
         lock (gate) return isStopping && Session.OutlivesLeader(Pid, unix);
     }
 
-    /// <summary>Collects the exit code if there is one. As long as it is not collected, nobody else can get this group's id: so it is safe to signal.</summary>
+    /// <summary>Reaps the process if it has exited. Until then its group id cannot be reused, so signaling it is safe.</summary>
     public bool TryReap()
     {
         ChildExit exit;

@@ -3,18 +3,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Finds a command by its environment, when the node or its shim died before the process ID was recorded. One scan of all processes
-/// serves all attempts, so an instance is used once.
-/// </summary>
+/// <summary>Finds a command by its environment if the node or its shim died before recording the pid. It scans all processes once and caches the result, so use a new instance for each recovery.</summary>
 public sealed class UnnotedWork
 {
     private readonly Lazy<Dictionary<AttemptId, ProcessIdentity>> sessions = new(Look);
 
-    /// <summary>The first process of its session; null: it never had one, or has ended, or this system does not tell.</summary>
+    /// <summary>Returns the attempt's session leader, or null if it never started, has exited or cannot be found on this system.</summary>
     public ProcessIdentity? Find(AttemptId id) => sessions.Value.TryGetValue(id, out var process) ? process : null;
 
-    // What a job leaves behind in a session of its own has the same environment and started later.
+    // The oldest process wins, because a daemon that the job started in its own session has the same environment.
     private static Dictionary<AttemptId, ProcessIdentity> Look()
     {
         var found = new Dictionary<AttemptId, ProcessIdentity>();
@@ -41,7 +38,7 @@ public sealed class UnnotedWork
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // Ended by now, or of another user, and so not of this node.
+            // The process has exited, or belongs to another user and so not to this node.
             return [];
         }
     }

@@ -7,12 +7,12 @@ namespace Dcron.Runners.Shell;
 /// <summary>Finds the directory that a command starts in.</summary>
 internal static class WorkingDirectories
 {
-    /// <summary>Does not touch the directory.</summary>
-    /// <returns>The fallback is for a directory that cannot be entered; null: the command does not start then.</returns>
+    /// <summary>Computes the directory without accessing it.</summary>
+    /// <returns>The directory, and a fallback in case it cannot be entered. With a null fallback, the command then fails to start.</returns>
     public static (string Directory, string? Fallback) Of(ShellWork work, Account? account, bool isLikeCron)
     {
         var asked = work.WorkingDirectory ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeFolder);
-        // A user such as nobody has a home that does not exist; login then goes to the root folder, and so do we.
+        // Like login, fall back to the root directory if the home directory does not exist, as for the user "nobody".
         var fallback = isLikeCron ? CronEnvironment.FallbackDirectory : asked == ShellWork.HomeFolder ? "/" : null;
         if (asked == ShellWork.HomeFolder) return (HomeOf(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
 
@@ -20,7 +20,7 @@ internal static class WorkingDirectories
         return (isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked), fallback);
     }
 
-    /// <summary>Checks it with the node's permissions.</summary>
+    /// <summary>Checks the directory with the node's permissions, and returns the one to use.</summary>
     /// <exception cref="CannotStartException"/>
     public static string Check(string directory, string? fallback, string node)
     {

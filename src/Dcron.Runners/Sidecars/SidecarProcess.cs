@@ -5,13 +5,10 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.Runners.Sidecars;
 
-/// <summary>
-/// A server that runs beside the node. It has a session of its own, so that Ctrl-C reaches the node alone, which needs it until the end; and it
-/// writes into a file, so that it outlives a crash of the node, whose next process finds it by a pid file.
-/// </summary>
+/// <summary>A server that runs alongside the node. It has its own session, so that Ctrl-C reaches only the node, which needs it during shutdown. It logs to a file, so that it survives a node crash, and the node's next process finds it through a pid file.</summary>
 public sealed class SidecarProcess
 {
-    // It begins only when the pid file is written: a crash in between leaves no server that nobody knows of.
+    // Waits until the pid file is written, so that a crash in between cannot leave an untracked server.
     private const string OnceNoted = """read -r noted && exec "$@" >>"$0" 2>&1 </dev/null""";
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);
@@ -25,12 +22,12 @@ public sealed class SidecarProcess
 
     public bool IsAlive => identity.IsAlive;
 
-    /// <summary>What its starter said of it, by which the next one knows whether it is still what is wanted.</summary>
+    /// <summary>A caller-defined marker, by which a later node process checks whether the server is still configured as required.</summary>
     public string Mark { get; }
 
     private static string Boot => BootId.Current(TimeProvider.System, new BootClock());
 
-    /// <summary>The one that an earlier process has left; null: none runs.</summary>
+    /// <summary>Returns the server that an earlier process left running, or null.</summary>
     public static SidecarProcess? Find(string pidFile) =>
         File.Exists(pidFile) && File.ReadAllText(pidFile).Split(' ', 4) is [var number, var time, var boot, var mark]
         && int.TryParse(number, out var pid) && long.TryParse(time, out var started) && BootId.AreSame(boot, Boot)
@@ -38,8 +35,8 @@ public sealed class SidecarProcess
             ? new SidecarProcess(identity, pidFile, mark)
             : null;
 
-    /// <param name="logFile">Gets what it writes; not on Windows, where the program must be told of the file.</param>
-    /// <exception cref="IOException">It was not started.</exception>
+    /// <param name="logFile">Receives the server's output. On Windows, pass the file to the program instead.</param>
+    /// <exception cref="IOException">The server could not be started.</exception>
     public static SidecarProcess Start(ProcessStartInfo start, string logFile, string pidFile, string mark)
     {
         try
@@ -66,7 +63,7 @@ public sealed class SidecarProcess
         }
     }
 
-    /// <summary>Asks it to end, and kills it when it has not within the grace.</summary>
+    /// <summary>Terminates the server, and kills it if it has not exited within the grace period.</summary>
     public async Task StopAsync(TimeSpan grace, TimeProvider clock)
     {
         var began = clock.GetTimestamp();
@@ -100,7 +97,7 @@ public sealed class SidecarProcess
         }
         catch (Exception e) when (e is ArgumentException or InvalidOperationException)
         {
-            // It has ended meanwhile.
+            // The process has already exited.
         }
     }
 }

@@ -5,7 +5,7 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>The audit, which goes where the journal goes.</summary>
+/// <summary>Copies the audit log, which is kept in the same store as the journal.</summary>
 internal sealed class AuditCopy(StorageOptions to) : ICopyPart
 {
     private const int Page = 50;

@@ -7,18 +7,15 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>
-/// A server that is copied into. From before the first write until all is checked it bears a mark that names the source: no node starts on it
-/// then, and whatever else it holds is known to be that copy's.
-/// </summary>
+/// <summary>The destination server of a store copy. From before the first write until verification ends, it carries a marker that names the source. The marker keeps nodes from starting on it, and shows that its data belongs to that copy.</summary>
 internal abstract class CopyTarget
 {
-    /// <summary>Without a password.</summary>
+    /// <summary>The server's location for messages, without a password.</summary>
     public abstract string Where { get; }
 
     public abstract string HowToEmpty { get; }
 
-    /// <summary>Where the journal is, and then where the history is, if that is another server.</summary>
+    /// <summary>Returns the journal's server, followed by the history's if it is different.</summary>
     public static IReadOnlyList<CopyTarget> Of(StorageOptions config, bool withHistory)
     {
         SqlStore?[] stores = withHistory ? [config.Journal, config.History] : [config.Journal];
@@ -26,15 +23,15 @@ internal abstract class CopyTarget
         return [.. servers.Select(s => s is null ? (CopyTarget)new InEtcd(config.Etcd!.Settings) : new InPostgreSql(s))];
     }
 
-    /// <summary>Null: it bears none.</summary>
+    /// <summary>Returns null if there is no marker.</summary>
     public abstract Task<string?> ReadMarkAsync(CancellationToken cancel);
 
     public abstract Task<bool> IsEmptyAsync(CancellationToken cancel);
 
-    /// <summary>Unless it bears one.</summary>
+    /// <summary>Writes the marker unless one exists.</summary>
     public abstract Task MarkAsync(string source, CancellationToken cancel);
 
-    /// <summary>Deletes all of Dcron but the mark.</summary>
+    /// <summary>Deletes all Dcron data except the marker.</summary>
     public abstract Task ClearAsync(CancellationToken cancel);
 
     public abstract Task UnmarkAsync(CancellationToken cancel);

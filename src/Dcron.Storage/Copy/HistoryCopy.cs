@@ -11,7 +11,7 @@ using LinqToDB;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>Attempts with their output, skips, and how far each job's history was trimmed: without that, old due times would look unaccounted for.</summary>
+/// <summary>Copies attempts with their output, skips and each job's trim point. Without the trim point, old due times would look unaccounted for.</summary>
 internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
 {
     private const int Page = 100;
@@ -22,14 +22,14 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
 
     public string Name => "history";
 
-    /// <summary>False: it stays in SQLite, or never was there.</summary>
+    /// <summary>False if the history stays in SQLite or was never there.</summary>
     public static bool IsNeeded(StorageOptions to) => to.History is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
 
-    /// <summary>Brings the source to the present schema, as a start would.</summary>
-    /// <exception cref="StartException">etcd would drop the oldest of it.</exception>
+    /// <summary>Upgrades the source to the current schema, as a node start would.</summary>
+    /// <exception cref="StartException">The history exceeds the etcd size limit, so its oldest entries would be lost.</exception>
     public static async Task PrepareAsync(StorageOptions to, CancellationToken cancel)
     {
-        // Names, numbers and the JSON around them take less than this for each row. Packs get half of the room.
+        // The constants are upper bounds for each row's names, numbers and JSON. Packs count double because they get half of the space.
         const string size = """
             SELECT (SELECT total(500 + length(CAST(output || reason || coalesce(request, '') AS BLOB))) FROM dcron_attempts)
                  + (SELECT total(500 + length(reason)) FROM dcron_skips)

@@ -2,16 +2,16 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>One kind of thing that a node keeps.</summary>
+/// <summary>One category of data that a store copy transfers.</summary>
 internal interface ICopyPart : IAsyncDisposable
 {
     string Name { get; }
 
     Task WriteAsync(CancellationToken cancel);
 
-    /// <summary>Reads all of it back, and holds it against the source.</summary>
-    /// <returns>How much it is, in words.</returns>
-    /// <exception cref="StoreUnavailableException">Something differs.</exception>
+    /// <summary>Reads all copied data back and compares it with the source.</summary>
+    /// <returns>A summary of the amount copied.</returns>
+    /// <exception cref="StoreUnavailableException">The copy differs from the source.</exception>
     Task<string> CheckAsync(CancellationToken cancel);
 
     static StoreUnavailableException Differs(string what) => new($"Verification failed: {what} differs between SQLite and the new store.");

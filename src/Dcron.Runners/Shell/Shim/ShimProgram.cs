@@ -8,12 +8,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The process <c>dcrond shim</c>. The node that starts it is on its standard input and output.</summary>
+/// <summary>The <c>dcrond shim</c> process. It talks to the node that started it over standard input and output.</summary>
 public static class ShimProgram
 {
     public const string Verb = "shim";
 
-    /// <summary>Differs from the node's, so that <c>pkill dcrond</c> means the node.</summary>
+    /// <summary>Differs from the node's name, so that <c>pkill dcrond</c> stops only the node.</summary>
     public const string ProcessName = "dcron-shim";
 
     /// <summary>Starting a process blocks a thread, and many may be due in the same second.</summary>
@@ -53,7 +53,7 @@ public static class ShimProgram
         return usageError;
     }
 
-    // Never closed: a command's pipe would get the descriptor's number, and be overwritten when its standard streams are set.
+    // Never closed. Otherwise a command's pipe could reuse the descriptor number and be overwritten when its standard streams are set up.
     private static FileStream Open(int descriptor, FileAccess access) => new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
 
     // An upgrade may replace or delete the program's files while this process lives. The node's warm-up command loads the rest.
@@ -64,7 +64,7 @@ public static class ShimProgram
             "System.Net.Sockets", "System.Net.Primitives", "System.Text.Encoding.CodePages", "System.Text.Encoding.Extensions", "System.Diagnostics.Process",
             "System.Diagnostics.Tracing", "System.ComponentModel.Primitives", "Microsoft.Win32.Primitives", "System.Threading.ThreadPool",
         ];
-        // With their dependencies, since which of those the warm-up loads depends on its timing and its messages.
+        // Load their dependencies too, because the set that the warm-up loads depends on timing and messages.
         var pending = new Stack<Assembly>([typeof(IMessage).Assembly, .. needed.Select(name => Assembly.Load(name))]);
         var seen = new HashSet<Assembly>();
         while (pending.TryPop(out var library))

@@ -8,17 +8,14 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// The shim: the parent of a node's commands, which holds their pipes, output and results in memory. Only the node that started it starts
-/// commands. Successors are served one at a time, each after everything from the previous connection has been read.
-/// </summary>
+/// <summary>The parent process of a node's commands, which holds their pipes, output and results in memory. Only the node process that started it can start commands. Later node processes are served one at a time, each after the previous connection has been read to its end.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 {
     private static readonly TimeSpan TickEvery = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
-    // A node that ends its shim has just detached, which this process may notice after the signal.
+    // A node detaches just before it terminates its shim, but the shim may notice the detach only after the signal.
     private static readonly TimeSpan DetachesWithin = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
@@ -37,13 +34,13 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private long terminatedAt;
     private volatile bool isTerminated;
 
-    /// <summary>Ends the commands, unless a node is attached and stays so: it decides about them itself.</summary>
+    /// <summary>Stops the commands, unless a node stays attached and therefore remains in control of them.</summary>
     public void Terminate()
     {
         lock (gate) (terminatedAt, isTerminated) = (clock.GetTimestamp(), true);
     }
 
-    /// <summary>Returns when no node needs this shim, and no process writes to its pipes.</summary>
+    /// <summary>Returns when no node needs this shim and no process writes to its pipes.</summary>
     public void Run(Init given, ShimChannel owner)
     {
         init = given;
@@ -64,7 +61,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         }
     }
 
-    // A cgroup that holds processes cannot be divided, and a reload may turn limits on at any time.
+    // A cgroup with processes cannot have child cgroups, and a reload may enable limits at any time.
     private void LeaveScopeRoot()
     {
         try
@@ -77,7 +74,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         }
     }
 
-    /// <returns>Why no successor can attach; empty: one can, or none is meant to.</returns>
+    /// <returns>Why a later node process cannot attach. Empty if it can, or if adoption is off.</returns>
     private string Listen()
     {
         if (init.SocketFolder.Length == 0) return "";
@@ -110,7 +107,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         }
         catch (SocketException)
         {
-            // It gave up, or this process is out of descriptors for now.
+            // The peer disconnected, or this process is temporarily out of descriptors.
             Task.Delay(TickEvery, TimeProvider.System).Wait();
         }
 
@@ -132,7 +129,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     {
         lock (gate)
         {
-            // Attaching alone must not lift the fence: a successor may crash again and again without ever reaching a scheduler.
+            // Attaching must not lift the fence, because a successor may crash repeatedly without ever reaching a scheduler.
             (node, isConfirmed) = (channel, isOwner);
             foreach (var command in held.Values.Where(command => command.IsAdoptable)) command.Introduce(channel);
             channel.Send(new Frame { Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket } });
@@ -177,9 +174,9 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         running.Add(command);
         tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         if (!isTicking) SetTick();
-        // This process may have been frozen since the order, and the scheduler may have given the attempt up.
+        // This process may have been frozen since the order was sent, and the scheduler may have abandoned the attempt.
         command.EnforceFence(heardAt, bootClock.Milliseconds, init.Node);
-        // Starting a process blocks its thread, on a hung file system indefinitely.
+        // Starting a process blocks its thread, indefinitely on a hung file system.
         _ = Task.Run(() => AttendAsync(command, start));
     }
 
@@ -219,7 +216,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         var now = bootClock.Milliseconds;
         lock (gate)
         {
-            // Asked once, or the first command that writes a lot would keep all later ones from reporting.
+            // Check the backlog once per tick. Otherwise one verbose command would keep all later ones from reporting.
             var listening = node is { HasBacklog: false } ? node : null;
             foreach (var command in running.ToList())
             {

@@ -26,7 +26,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
            select new ShimSocket(folder, new(int.Parse(parts[0], CultureInfo.InvariantCulture), long.Parse(parts[1], CultureInfo.InvariantCulture))),
     ];
 
-    /// <summary>Whether the other process runs as this one's user. Where the system does not tell, the folder's mode has to do.</summary>
+    /// <summary>Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts access.</summary>
     public static bool IsOfOwnUser(Socket connected) => !OperatingSystem.IsLinux() || PeerCredentials.UserOf(connected) == LibC.geteuid();
 
     [UnsupportedOSPlatform("windows")]
@@ -42,7 +42,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
         });
     }
 
-    /// <summary>Null: its shim has ended, and the file was removed.</summary>
+    /// <summary>Returns null, and removes the socket file, if the shim has exited.</summary>
     public Socket? Connect()
     {
         try

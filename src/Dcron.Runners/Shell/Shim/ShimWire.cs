@@ -12,12 +12,12 @@ using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>Commands and their results as they travel between a node and a shim.</summary>
+/// <summary>Converts commands and results to and from the protocol between a node and a shim.</summary>
 internal static class ShimWire
 {
     public static long Milliseconds(this TimeSpan duration) => (long)duration.TotalMilliseconds;
 
-    /// <param name="hasScope">The shim is not in the node's cgroup, and divides its own instead.</param>
+    /// <param name="hasScope">Whether the shim has its own systemd scope, and so creates cgroups there instead of under the node's.</param>
     public static Proto.Start ToProto(this Command command, bool hasScope)
     {
         var start = new Proto.Start { Launch = ToProto(command.Launch), KillGrace = command.KillGrace.Milliseconds() };
@@ -36,7 +36,7 @@ internal static class ShimWire
         return start;
     }
 
-    /// <param name="cgroupsIn">Takes <see cref="Proto.Limits.Cgroup"/>.</param>
+    /// <param name="cgroupsIn">Resolves <see cref="Proto.Limits.Cgroup"/> to its cgroups.</param>
     public static Command ToCommand(this Proto.Start start, Func<string, Cgroups> cgroupsIn)
     {
         var limits = start.Limits is not { } given ? AttemptLimits.None

@@ -10,15 +10,12 @@ using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// The shims of one executor process: its own, which starts all its commands, and those of its predecessors until their commands are
-/// settled. A shim is never upgraded or reconfigured, because each executor process starts a new one. Thread-safe.
-/// </summary>
+/// <summary>The shims of one executor process: its own, which starts all its commands, and its predecessors' until their results are acknowledged. A shim is never upgraded or reconfigured, because each executor process starts a new one. Thread-safe.</summary>
 public sealed class Shims
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    // A new shim takes over at once, so without this a shim that keeps dying would look healthy.
+    // A dead shim is replaced immediately, so without this a crash-looping shim would look healthy.
     private static readonly TimeSpan DeathIsReportedFor = TimeSpan.FromHours(1);
 
     private readonly Lock gate = new();
@@ -42,7 +39,7 @@ public sealed class Shims
         pings = clock.CreateTimer(_ => All().ForEach(shim => shim.Ping(bootClock.Milliseconds)), null, Second, Second);
     }
 
-    /// <summary>How many commands run in shims that a successor can attach to.</summary>
+    /// <summary>The number of running commands that the node's next process could adopt.</summary>
     public int Adoptable
     {
         get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
@@ -51,19 +48,19 @@ public sealed class Shims
     /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
     public string? Problem => problem ?? (lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < DeathIsReportedFor ? death.Problem : null);
 
-    /// <summary>The process that holds the pipes of new commands; null: there is none just now.</summary>
+    /// <summary>The pid of the shim that starts new commands, or null if none is running.</summary>
     public int? OwnPid => Volatile.Read(ref own) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
 
     /// <inheritdoc cref="ShimOptions.Program"/>
     internal ImmutableArray<string> Program => options.Program;
 
-    /// <summary>Whether it is one of those that <see cref="Adoptable"/> counts.</summary>
+    /// <summary>Whether the attempt is running and the node's next process could adopt it.</summary>
     public bool IsAdoptable(AttemptId id)
     {
         lock (gate) return unsettled.TryGetValue(id, out var command) && !command.HasEnded;
     }
 
-    /// <summary>Ends the commands of a node that will not return. Its process must have detached.</summary>
+    /// <summary>Stops the commands of a node that will not return. The node process must already have detached.</summary>
     public static void TerminateAll(string socketFolder)
     {
         foreach (var socket in ShimSocket.In(socketFolder))
@@ -73,8 +70,8 @@ public sealed class Shims
         }
     }
 
-    /// <summary>Lets shims that nobody will attach to exit when their commands have ended. Their results are dropped.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Lets shims that will not be adopted exit once their commands end. Their results are dropped.</summary>
+    /// <returns>The number of those shims that are still running.</returns>
     public static int ReleaseAll(string socketFolder)
     {
         var sockets = ShimSocket.In(socketFolder);
@@ -82,7 +79,7 @@ public sealed class Shims
         return sockets.Count(socket => socket.Shim.IsAlive);
     }
 
-    /// <summary>Attaches to the shims of earlier processes, and starts this one's. The caller holds the lock of the node's start ledger.</summary>
+    /// <summary>Attaches to the shims of earlier processes and starts a new one. The caller must hold the lock of the node's start ledger.</summary>
     public async Task OpenAsync()
     {
         string?[] folders = [options.SocketFolder, options.Fallback?.Find()];
@@ -97,13 +94,13 @@ public sealed class Shims
         TryGetOwn(out _);
     }
 
-    /// <summary>The commands of earlier processes, running or ended. They are given out once.</summary>
+    /// <summary>Returns the running and ended commands of earlier processes. Later calls return an empty list.</summary>
     public IReadOnlyList<ShimCommand> TakeAdopted() => Interlocked.Exchange(ref adopted, []);
 
-    /// <summary>The scheduler knows that this process has the adopted commands, so their shims need not fence them.</summary>
+    /// <summary>Reports that the scheduler has confirmed the adoption, so the shims need not fence the commands.</summary>
     public void Confirm() => All().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
 
-    /// <summary>The scheduler and the history have the attempt's result. <see cref="ForgetSettled"/> then notifies its shim.</summary>
+    /// <summary>Marks a result as acknowledged by the scheduler and the history. <see cref="ForgetSettled"/> then notifies its shim.</summary>
     public void Settle(AttemptId id)
     {
         lock (gate)
@@ -112,7 +109,7 @@ public sealed class Shims
         }
     }
 
-    /// <summary>Lets the shims drop settled results, and lets go of earlier shims that hold nothing else.</summary>
+    /// <summary>Lets the shims drop acknowledged results, and detaches from earlier shims that hold nothing else.</summary>
     public void ForgetSettled()
     {
         lock (gate)
@@ -128,7 +125,7 @@ public sealed class Shims
         }
     }
 
-    /// <summary>Leaves all commands to their shims: nothing reaches them any more, and no result comes back. Completes when the shims can know.</summary>
+    /// <summary>Leaves all commands to their shims. No further orders or results are exchanged. Completes when the channels are flushed.</summary>
     public Task DetachAsync()
     {
         ForgetSettled();
@@ -158,7 +155,7 @@ public sealed class Shims
         return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
     }
 
-    /// <summary>Null: the shim is gone or frozen. An order cannot be taken back from a frozen shim, so none is sent to it.</summary>
+    /// <summary>Returns null if the shim is dead or frozen. A frozen shim gets no orders, because they could not be revoked.</summary>
     private async Task<ShimConnection?> RespondingAsync(Task<ShimConnection> starting)
     {
         var shim = await starting;
@@ -187,7 +184,7 @@ public sealed class Shims
         start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.Context);
     }
 
-    /// <summary>Starts a shim if there is none. False: the node has detached.</summary>
+    /// <summary>Starts a shim if there is none. Returns false if the node has detached.</summary>
     private bool TryGetOwn([NotNullWhen(true)] out Task<ShimConnection>? shim)
     {
         lock (gate)

@@ -3,16 +3,16 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The systemd service whose main process the node is. When it stops, systemd kills everything in its cgroup unless told otherwise.</summary>
+/// <summary>The systemd service whose main process is this node. By default, systemd kills everything in its cgroup when it stops.</summary>
 internal sealed record SystemdService(string Unit, bool IsOfUser)
 {
     private static readonly string[] Folders = ["/usr/bin", "/bin"];
 
-    /// <summary>Null: systemd did not start this process. Its descendants inherit the variables, so a node that a job started is not a service.</summary>
+    /// <summary>Returns null if systemd did not start this process directly. Descendants inherit its variables, so a node started by a job does not count.</summary>
     public static SystemdService? OfThisProcess() =>
         OperatingSystem.IsLinux() && Directory.Exists("/run/systemd/system") && IsMainProcess() ? Find(File.ReadLines("/proc/self/cgroup")) : null;
 
-    /// <param name="memberships">As in /proc/self/cgroup.</param>
+    /// <param name="memberships">The lines of /proc/self/cgroup.</param>
     public static SystemdService? Find(IEnumerable<string> memberships)
     {
         // A container on a cgroup v1 host has both hierarchies, and its systemd may use either.
@@ -22,8 +22,8 @@ internal sealed record SystemdService(string Unit, bool IsOfUser)
         return services.Count == 0 ? null : new(services[^1], IsOfUser: services.Count > 1);
     }
 
-    /// <summary>What to put before a command line. The scope stops after the service, so that a reboot still drains the node first.</summary>
-    /// <param name="withOomPolicy">Older versions of systemd refuse it for a scope. Newer ones otherwise stop the scope after one out-of-memory kill.</param>
+    /// <summary>The command prefix that runs a program in a new scope. The scope stops after the service, so that a reboot still drains the node first.</summary>
+    /// <param name="withOomPolicy">Whether to set OOMPolicy, which older systemd versions reject for a scope. Without it, newer ones stop the scope after one OOM kill.</param>
     /// <exception cref="CannotStartException"/>
     public IEnumerable<string> InNewScope(bool withOomPolicy)
     {

@@ -5,18 +5,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>
-/// What a session is on Unix: a process and all that it starts, also those whose parent has ended, which no walk of the tree finds. Disposing ends none.
-/// </summary>
+/// <summary>The Windows equivalent of a Unix session: a process and all its descendants, including orphans that a tree walk would miss. Disposing it kills nothing.</summary>
 public sealed class JobObject(SafeHandle handle) : IDisposable
 {
-    /// <summary>The exit code of what is killed.</summary>
     public const int Killed = -1;
 
     private const uint MayQuery = 0x4, MayTerminate = 0x8;
     private const nint ThisProcess = -1;
 
-    /// <param name="process">Suspended, so that it has started nothing yet.</param>
+    /// <param name="process">Must be suspended, so that it has no children yet.</param>
     /// <exception cref="Win32Exception"/>
     public static JobObject Around(SafeHandle process, int pid)
     {
@@ -25,7 +22,7 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
         {
             if (job.IsInvalid) throw new Win32Exception();
             Kernel32.Check(Kernel32.AssignProcessToJobObject(job, process));
-            // A name lasts while somebody has a handle. With one in the work itself, the node's next process finds it after a crash.
+            // A name exists only while a handle is open. Giving one to the process lets the node find the job object after a crash.
             Kernel32.Check(Kernel32.DuplicateHandle(ThisProcess, job, process, out _, MayQuery, inherit: 0, options: 0));
             return new JobObject(job);
         }
@@ -43,13 +40,13 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
         if (!job.IsInvalid && Kernel32.TerminateJobObject(job, Killed) != 0) return;
         try
         {
-            // Started by an older release, or in another logon session. Windows gives a number to the next process within moments.
+            // It was started by an older release or in another logon session. Verify its identity, because Windows reuses pids quickly.
             using var found = Process.GetProcessById(first.Pid);
             if (first.IsAlive) found.Kill(entireProcessTree: true);
         }
         catch (Exception gone) when (gone is ArgumentException or InvalidOperationException or Win32Exception or AggregateException)
         {
-            // Ended by now.
+            // The process has already exited.
         }
     }
 

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>Arguments as the one text from which a program on Windows gets them back.</summary>
+/// <summary>Joins arguments into a Windows command line that a program parses back unchanged.</summary>
 public static partial class WindowsArguments
 {
     public static string Join(IEnumerable<string> arguments) => string.Join(' ', arguments.Select(Quoted));
 
-    // As the C runtime reads it: backslashes count as they stand, but before a quote.
+    // Follows the C runtime's rules: backslashes are literal except before a quote.
     private static string Quoted(string argument) => argument.Length > 0 && !argument.Any(c => c == '"' || char.IsWhiteSpace(c))
         ? argument
         : $"\"{BackslashesBeforeQuote().Replace(argument, "$0$0").Replace("\"", "\\\"", StringComparison.Ordinal)}\"";

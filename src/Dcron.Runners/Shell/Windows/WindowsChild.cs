@@ -5,10 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>
-/// A process on Windows, in a <see cref="JobObject"/>. There is no polite way to end it, so asking it to end kills it. Not by <c>Process</c>: that
-/// cannot start one suspended, and its pipes block two threads of the pool for as long as the work runs.
-/// </summary>
+/// <summary>A Windows process in a <see cref="JobObject"/>. Windows has no graceful termination, so terminating kills it. <c>Process</c> is unsuitable because it cannot start a process suspended, and its pipes block two pool threads for the whole run.</summary>
 internal sealed class WindowsChild : ChildProcess
 {
     private const int PipeBytes = 64 * 1024;
@@ -29,7 +26,7 @@ internal sealed class WindowsChild : ChildProcess
 
     public static new WindowsChild Start(Launch launch)
     {
-        // Input, output and, if it is to be told apart, errors.
+        // Standard input, standard output and, if it must be marked, standard error.
         List<PipeStream> ours = [], theirs = [];
         try
         {
@@ -67,7 +64,7 @@ internal sealed class WindowsChild : ChildProcess
         _ = Exited.ContinueWith(_ => process.Dispose(), TaskScheduler.Default);
     }
 
-    // Only a pipe with a name can be waited for without a thread. It takes one client: if another were first, connecting would fail.
+    // Only named pipes support asynchronous I/O. The pipe accepts one client, so connecting fails if another process got there first.
     private static void AddPipe(List<PipeStream> ours, List<PipeStream> theirs, bool isInput)
     {
         var (name, here, there) = ($"dcron-{Guid.NewGuid():N}", isInput ? PipeDirection.Out : PipeDirection.In, isInput ? PipeDirection.In : PipeDirection.Out);
@@ -93,7 +90,7 @@ internal sealed class WindowsChild : ChildProcess
         {
             try
             {
-                // These alone: it would keep open the pipes of work that starts in the same moment.
+                // Inherit only these handles. Otherwise the child would keep open the pipes of other jobs that start at the same time.
                 Kernel32.Check(Kernel32.UpdateProcThreadAttribute(attributes, 0, handleList, inherited, streams.Length * sizeof(nint), 0, 0));
                 var startup = new Kernel32.StartupInfo { Size = sizeof(Kernel32.StartupInfo), Flags = useStreams, Attributes = attributes };
                 (startup.Input, startup.Output, startup.Errors) = (streams[0], streams[1], streams[^1]);

@@ -2,14 +2,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>Programs and their command lines on Windows, where a process gets one text and takes it apart by itself.</summary>
+/// <summary>Resolves programs and builds command lines on Windows, where each process parses its own command line.</summary>
 internal static class WindowsCommand
 {
     private static readonly string[] Extensions = [".com", ".exe", ".bat", ".cmd"];
 
     public static string Cmd => Path.Combine(Environment.SystemDirectory, "cmd.exe");
 
-    /// <summary>Left to itself, Windows would go by the PATH and the folder of the node, not of the job.</summary>
+    /// <summary>Resolves a program with the job's PATH and directory. Windows would use the node's.</summary>
     /// <exception cref="CannotStartException"/>
     public static string Find(string name, string directory, string path, string node)
     {
@@ -22,12 +22,12 @@ internal static class WindowsCommand
             : $"the program '{name}' was not found on node {node} (PATH is {path})");
     }
 
-    /// <summary>What is to follow the shell's name as it stands; null: this shell takes <c>-c</c> as those of Unix do.</summary>
-    /// <exception cref="CannotStartException">The shell would do something else than the job says.</exception>
+    /// <summary>Returns the verbatim arguments for the shell, or null if it takes <c>-c</c> like a Unix shell.</summary>
+    /// <exception cref="CannotStartException">The shell would not run the command as specified.</exception>
     public static string? RawArgumentsOf(string shell, string command, bool hasArguments, string node)
     {
         var name = Path.GetFileNameWithoutExtension(shell).ToLowerInvariant();
-        // PowerShell would run them as a part of the command.
+        // PowerShell would run the arguments as part of the command.
         if (hasArguments && name is "cmd" or "powershell" or "pwsh")
         {
             throw new CannotStartException($"node {node} runs on Windows, whose {name}.exe gives a command no arguments; "
@@ -54,7 +54,7 @@ internal static class WindowsCommand
         return (launch.Program, $"\"{launch.Program}\" {launch.RawArguments ?? WindowsArguments.Join(launch.Arguments)}");
     }
 
-    // It passes through cmd.exe, which acts on these even within quotes.
+    // Batch arguments pass through cmd.exe, which interprets these characters even inside quotes.
     private static string QuotedForBatch(string argument) =>
         argument.AsSpan().ContainsAny("\"%\r\n")
             ? throw new CannotStartException("a batch file cannot be given \", % or a line break, which cmd.exe would act on; pass that text in a variable")
