@@ -28,12 +28,14 @@ public sealed class SidecarProcess
     private static string Boot => BootId.Current(TimeProvider.System, new BootClock());
 
     /// <summary>Returns the server that an earlier process left running, or null.</summary>
-    public static SidecarProcess? Find(string pidFile) =>
-        File.Exists(pidFile) && File.ReadAllText(pidFile).Split(' ', 4) is [var number, var time, var boot, var mark]
-        && int.TryParse(number, out var pid) && long.TryParse(time, out var started) && BootId.AreSame(boot, Boot)
-        && new ProcessIdentity(pid, started) is { IsAlive: true } identity
-            ? new SidecarProcess(identity, pidFile, mark)
-            : null;
+    public static SidecarProcess? Find(string pidFile)
+    {
+        if (!File.Exists(pidFile)) return null;
+        if (File.ReadAllText(pidFile).Split(' ', 4) is not [var number, var time, var boot, var mark]) return null;
+        if (!int.TryParse(number, out var pid) || !long.TryParse(time, out var started) || !BootId.AreSame(boot, Boot)) return null;
+        var identity = new ProcessIdentity(pid, started);
+        return identity.IsAlive ? new SidecarProcess(identity, pidFile, mark) : null;
+    }
 
     /// <param name="logFile">Receives the server's output. On Windows, pass the file to the program instead.</param>
     /// <exception cref="IOException">The server could not be started.</exception>

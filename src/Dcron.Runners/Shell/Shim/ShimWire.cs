@@ -69,8 +69,11 @@ internal static class ShimWire
             Files = ended.Files.Count == 0 ? null : ended.Files.Select(ToResult).ToArray(),
         };
 
-    public static ResourceUsage? ToUsage(this Proto.Ended ended) =>
-        ended.HasCpu ? new(TimeSpan.FromMilliseconds(ended.Cpu), ended.HasPeakMemory ? ended.PeakMemory : null) : null;
+    public static ResourceUsage? ToUsage(this Proto.Ended ended)
+    {
+        if (!ended.HasCpu) return null;
+        return new ResourceUsage(TimeSpan.FromMilliseconds(ended.Cpu), ended.HasPeakMemory ? ended.PeakMemory : null);
+    }
 
     private static Proto.FileCopy ToProto(OutputFile file)
     {

@@ -55,8 +55,11 @@ internal static class WindowsCommand
     }
 
     // Batch arguments pass through cmd.exe, which interprets these characters even inside quotes.
-    private static string QuotedForBatch(string argument) =>
-        argument.AsSpan().ContainsAny("\"%\r\n")
-            ? throw new CannotStartException("a batch file cannot be given \", % or a line break, which cmd.exe would act on; pass that text in a variable")
-            : argument.Length > 0 && argument.All(c => char.IsLetterOrDigit(c) || @"-_./\:".Contains(c)) ? argument : $"\"{argument}\"";
+    private static string QuotedForBatch(string argument)
+    {
+        if (argument.AsSpan().ContainsAny("\"%\r\n"))
+            throw new CannotStartException("a batch file cannot be given \", % or a line break, which cmd.exe would act on; pass that text in a variable");
+        var isPlain = argument.Length > 0 && argument.All(c => char.IsLetterOrDigit(c) || @"-_./\:".Contains(c));
+        return isPlain ? argument : $"\"{argument}\"";
+    }
 }
