@@ -2,23 +2,20 @@ using Dcron.HttpHandlers;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>
-/// Sends each request to the first endpoint that accepts a connection, and stays there. It moves on only when nothing was sent, so no command
-/// is executed twice.
-/// </summary>
+/// <summary>Sends requests to the first endpoint that accepts a connection, and keeps using it. It fails over only if nothing was sent, so no command is executed twice.</summary>
 internal sealed class EndpointFailover : HttpMessageHandler
 {
     /// <summary>The base address of requests; the endpoint's address replaces it.</summary>
     public static readonly Uri Placeholder = new("http://dcron.invalid/");
 
-    // A machine that is down does not refuse connections; it does not answer at all.
+    // A machine that is down does not refuse connections, so only a timeout detects it.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly IReadOnlyList<ApiEndpoint> endpoints;
     private readonly HttpMessageInvoker[] clients;
     private volatile int current;
 
-    /// <param name="timeout">Of a whole request; all connection attempts have to fit into it.</param>
+    /// <param name="timeout">The timeout of a whole request, which must cover all connection attempts.</param>
     public EndpointFailover(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout)
     {
         var count = endpoints.DistinctBy(endpoint => endpoint.Address).Count();
@@ -48,7 +45,7 @@ internal sealed class EndpointFailover : HttpMessageHandler
             }
             catch (HttpRequestException e) when (SentNothing(e) && tried < endpoints.Count)
             {
-                // The next endpoint is tried.
+                // Try the next endpoint.
             }
         }
     }

@@ -16,12 +16,12 @@ public sealed class JobOutline(JsonElement document)
 
     public string WorkKind => document.Member("work")?.Text("kind") ?? "";
 
-    /// <summary>Null: the job has a schedule, and no dependencies.</summary>
+    /// <summary>Null if the job has a schedule instead of dependencies.</summary>
     public JobDependencies? After => document.Member("after") is { } after
         ? new(after.Member("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [], after.Text("on"), after.Text("join"))
         : null;
 
-    /// <summary>Null: no watched crontab defines the job.</summary>
+    /// <summary>Null unless a watched crontab defines the job.</summary>
     public JobCrontab? Crontab => document.Member("crontab") is { } crontab
         ? new($"{crontab.Text("file")}:{crontab.Text("line")}", crontab.Member("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? [])
         : null;

@@ -1,9 +1,9 @@
 namespace Dcron.Contracts.Client;
 
-/// <summary>The parameters of a request.</summary>
+/// <summary>Builds query strings.</summary>
 internal static class Query
 {
-    /// <summary>Those that have a value, as <c>?a=1&amp;b=2</c>; empty where none has.</summary>
+    /// <summary>Formats the non-null parameters as <c>?a=1&amp;b=2</c>. Empty if there are none.</summary>
     public static string Of(params ReadOnlySpan<(string Name, string? Value)> parameters)
     {
         var given = new List<string>();

@@ -5,10 +5,10 @@ using System.Text.Json;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>Writes the small request bodies directly, which spares a short-lived process the serializer's start-up.</summary>
+/// <summary>Writes small request bodies directly, to avoid the serializer's startup cost in a short-lived process.</summary>
 internal static class RequestBody
 {
-    /// <summary>An object of the members that are neither null nor empty collections; null: there are none.</summary>
+    /// <summary>A JSON object of the members that are neither null nor empty collections. Null if there are none.</summary>
     public static StringContent? Of(params (string Name, object? Value)[] members)
     {
         var given = Array.FindAll(members, member => member.Value is not (null or System.Collections.ICollection { Count: 0 }));

@@ -5,7 +5,7 @@ namespace Dcron.Contracts.Client;
 /// <summary>Why an operation is requested, and by whom.</summary>
 public sealed record OperationReason(string? Reason = null, string? By = null);
 
-/// <summary>Why something is paused and by whom. Without <paramref name="Until"/> the pause lasts until it is resumed.</summary>
+/// <summary>The reason and author of a pause. Without <paramref name="Until"/>, the pause does not expire.</summary>
 public sealed record PauseRequest(string? Reason = null, string? By = null, string? Until = null);
 
 /// <summary>Options of a manual run.</summary>
@@ -21,7 +21,7 @@ public sealed record RunRequest
     /// <summary>Ignore the job's overlap policy.</summary>
     public bool Force { get; init; }
 
-    /// <summary>The id of the execution whose due time this run takes.</summary>
+    /// <summary>For a rerun, the ID of the execution whose due time it uses.</summary>
     public string? InPlaceOf { get; init; }
 
     public string? By { get; init; }
@@ -34,7 +34,7 @@ public sealed record RunRequest
 public sealed record JobFilter(
     string? Search = null, string? Label = null, string? State = null, string? Outcome = null, string? Node = null, string? Sort = null)
 {
-    /// <summary>Only enabled jobs that cannot run or are unreported. Releases before 0.3.0 reject this filter.</summary>
+    /// <summary>Only enabled jobs that cannot run, or whose node does not report their runs. Releases before 0.3.0 reject this filter.</summary>
     public bool Blocked { get; init; }
 }
 
@@ -46,9 +46,9 @@ public sealed record ExecutionFilter(
 /// <summary>Selects nodes. Each of <paramref name="Tags"/> is <c>name=value</c>.</summary>
 public sealed record NodeFilter(string? Search = null, string? Role = null, string? Status = null, IReadOnlyList<string>? Tags = null);
 
-/// <summary>Selects audit entries. <paramref name="Thing"/> is such as <c>job/backup</c>.</summary>
+/// <summary>Selects audit entries. <paramref name="Thing"/> is a resource, such as <c>job/backup</c>.</summary>
 public sealed record AuditFilter(
     string? Who = null, string? Action = null, string? Outcome = null, string? From = null, string? To = null, string? Thing = null);
 
-/// <summary>Selects the window and the jobs of a run report. <paramref name="When"/> is such as <c>since friday</c>.</summary>
+/// <summary>Selects the period and jobs of a run report. <paramref name="When"/> is a period, such as <c>since friday</c>.</summary>
 public sealed record NightFilter(string? When = null, string? Timezone = null, string? Label = null, string? Owner = null);

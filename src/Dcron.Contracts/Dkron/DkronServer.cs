@@ -10,7 +10,7 @@ public sealed class DkronServer
 {
     private const int MaxBytes = 256 * 1024 * 1024;
 
-    // Dkron itself has no authentication, so a protected one is behind a proxy that asks for a name and a password.
+    // Dkron has no authentication of its own, so these are for a proxy that uses basic authentication.
     private readonly string credentials;
 
     private DkronServer(Uri address)
@@ -24,12 +24,12 @@ public sealed class DkronServer
     /// <summary>The URL that is requested. It has no credentials, so it is safe to show.</summary>
     public Uri JobsUrl { get; }
 
-    /// <summary>The server at an address such as <c>https://name:password@old:8080/v1</c>; null: that is not an HTTP address.</summary>
+    /// <summary>Parses an address such as <c>https://name:password@old:8080/v1</c>. Null if it is not an HTTP URL.</summary>
     public static DkronServer? At(string address) =>
         Uri.TryCreate(address.Trim(), UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", Host.Length: > 0 } ? new DkronServer(uri) : null;
 
     /// <summary>Reads all jobs as the server sends them.</summary>
-    /// <exception cref="HttpRequestException">The server is unreachable, refuses, or is not a Dkron. The message is for users.</exception>
+    /// <exception cref="HttpRequestException">The server is unreachable, returns an error or is not Dkron. The message is human-readable.</exception>
     public async Task<IReadOnlyList<JsonElement>> ReadJobsAsync(TimeSpan timeout, CancellationToken cancel)
     {
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = !JobsUrl.IsLoopback };

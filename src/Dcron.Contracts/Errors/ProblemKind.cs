@@ -1,7 +1,7 @@
 namespace Dcron.Contracts.Errors;
 
-/// <summary>The kinds of refusal, by the names that programs may rely on. Names are never changed or reused.</summary>
-/// <param name="Meaning">When it is answered and what to do, for the pages that list the kinds.</param>
+/// <summary>The API's problem types. Clients rely on their names, which are never changed or reused.</summary>
+/// <param name="Meaning">The cause and remedy, for the documentation of problem types.</param>
 public sealed record ProblemKind(string Name, int Status, string Title, string Meaning)
 {
     public static readonly ProblemKind InvalidName = new("invalid-name", 400, "Invalid name",

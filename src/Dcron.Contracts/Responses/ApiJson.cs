@@ -7,7 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>How responses are written, for use with <see cref="JsonSerializer"/>.</summary>
+/// <summary>The <see cref="JsonSerializer"/> configuration for writing responses.</summary>
 public static class ApiJson
 {
     internal static readonly JsonSerializerOptions WriteOptions = Create();
@@ -21,7 +21,7 @@ public static class ApiJson
         {
             TypeInfoResolver = ResponseContext.Default.WithAddedModifier(OmitEmptyMembers),
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-            // Commands stay readable. Responses are never embedded in HTML.
+            // Relaxed escaping keeps shell commands readable. It is safe because responses are never embedded in HTML.
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             Converters = { new TimeConverter() },
         };
@@ -41,7 +41,7 @@ public static class ApiJson
         }
     }
 
-    /// <summary>Writes UTC, with milliseconds only where there are any.</summary>
+    /// <summary>Writes UTC, with milliseconds only if they are non-zero.</summary>
     private sealed class TimeConverter : JsonConverter<DateTimeOffset>
     {
         public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetDateTimeOffset();

@@ -73,7 +73,7 @@ public sealed record PauseResponse(
     [OmitEmpty, AllowedValues("none", "created", "updated", "deleted"), Description("Only after a change.")] string? Change,
     [OmitEmpty, Schema("Unreached")] IReadOnlyList<string> Unreached);
 
-/// <summary>Sent in place of a <see cref="PauseResponse"/> when a cluster that is not paused is resumed. It can be read as one.</summary>
+/// <summary>The response to resuming a cluster that is not paused. It can be read as a <see cref="PauseResponse"/>.</summary>
 public sealed record NotPaused(string Change = "none");
 
 public sealed record HealthResponse(

@@ -28,14 +28,14 @@ public abstract record DocumentResponse
     public Dictionary<string, JsonElement> Document { get; set; } = [];
 
     /// <summary>The document's <c>name</c>.</summary>
-    [JsonIgnore, JsonPropertyName("$name")] // Under its own name it would keep that member out of Document.
+    [JsonIgnore, JsonPropertyName("$name")] // Its real JSON name would keep "name" out of Document.
     public string Name => Document.TryGetValue("name", out var name) ? name.ToString() : "";
 
-    /// <summary>Set by the server in place of <see cref="Document"/>, so that it need not parse what it has just written.</summary>
+    /// <summary>Set by the server instead of <see cref="Document"/>, to avoid serializing and reparsing the document.</summary>
     internal Action<Utf8JsonWriter>? WriteDocument { get; init; }
 }
 
-/// <summary>The <c>data</c> of an event of <c>/api/events</c>. Which members are set depends on its type.</summary>
+/// <summary>The <c>data</c> of an event from <c>/api/events</c>. Its type determines which members are set.</summary>
 public sealed record ClusterEvent(
     string Type,
     [OmitEmpty] DateTimeOffset? At = null,

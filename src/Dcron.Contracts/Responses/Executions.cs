@@ -55,7 +55,7 @@ public sealed record AttemptResponse(
     [OmitEmpty, Description("Only while its node is away and its command may still be running. Unless the node returns by then, the attempt becomes `Lost`.")]
     DateTimeOffset? AwaitedUntil);
 
-/// <summary>The <c>data</c> of an event of an attempt's output. <c>Skipped</c> counts the bytes left out before it.</summary>
+/// <summary>The <c>data</c> of an attempt's output event. <c>Skipped</c> is the number of bytes omitted before it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);
 
 [Description("A due time that is marked as succeeded.")]

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>Generated serialization metadata of every response. Records that another one contains need no entry.</summary>
+/// <summary>Generated serialization metadata for all responses. Nested records need no entry.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(ProblemResponse)), JsonSerializable(typeof(JobListResponse)), JsonSerializable(typeof(JobDeletedResponse))]
 [JsonSerializable(typeof(RunStartedResponse)), JsonSerializable(typeof(AppliedResponse)), JsonSerializable(typeof(SchedulePreviewResponse))]

@@ -16,7 +16,7 @@ public static class ResponseReader
 {
     private static readonly ConcurrentDictionary<Type, Member[]> Members = new();
 
-    /// <exception cref="JsonException">It is not an object, or a value does not fit the type of its member.</exception>
+    /// <exception cref="JsonException">The JSON is not an object, or a value does not match its member's type.</exception>
     public static T Read<T>(JsonElement json)
     {
         try
@@ -92,6 +92,6 @@ public static class ResponseReader
         return [.. members];
     }
 
-    /// <param name="HasDefault">Where it is missing, the field can stay null or zero.</param>
+    /// <param name="HasDefault">True if the field can stay null or zero when the member is missing.</param>
     private sealed record Member(string Name, FieldInfo Field, bool HasDefault);
 }

@@ -2,27 +2,27 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <summary>What a token was made for. The numbers are a wire contract.</summary>
+/// <summary>The purpose of a token. The numeric values are part of the wire format.</summary>
 public enum TokenUse
 {
-    /// <summary>For programs; it has a name of its own.</summary>
+    /// <summary>A named token for programs.</summary>
     Api = 1,
 
-    /// <summary>The session of a browser.</summary>
+    /// <summary>A browser session.</summary>
     Web = 2,
 
-    /// <summary>The session of a command line.</summary>
+    /// <summary>A CLI session.</summary>
     Cli = 3,
 }
 
-/// <summary>A token as the cluster keeps it: all but its secret.</summary>
-/// <param name="Hash">Of the secret.</param>
-/// <param name="Holder">Whoever shows it is this caller.</param>
-/// <param name="Maker">The name of who asked for it; empty: it was made on a node's machine.</param>
-/// <param name="ExpiresAt">Null: never.</param>
+/// <summary>A token as the cluster stores it, without its secret.</summary>
+/// <param name="Hash">The hash of the secret.</param>
+/// <param name="Holder">The identity that the token authenticates.</param>
+/// <param name="Maker">The creator's name. Empty if the token was created locally on a node.</param>
+/// <param name="ExpiresAt">Null if the token never expires.</param>
 public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Holder, string Maker, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt)
 {
-    /// <summary>The token with which it is revoked; null: it stands alone.</summary>
+    /// <summary>The ID of the token whose revocation also revokes this one, or null if there is none.</summary>
     public string? Parent { get; init; }
 
     public DateTimeOffset? LastUsedAt { get; init; }
@@ -33,7 +33,7 @@ public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Ho
 
     public bool CountsAt(DateTimeOffset now) => RevokedAt is null && !(ExpiresAt <= now);
 
-    /// <summary>Why it does not count; null: it does.</summary>
+    /// <summary>The error message for a revoked or expired token. Null if the token is valid.</summary>
     public string? WhyNot(DateTimeOffset now)
     {
         if (CountsAt(now)) return null;

@@ -5,12 +5,12 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;
 
-/// <summary>Holds a command to the labels of its caller, by the job as it is when the command is decided.</summary>
+/// <summary>Enforces a caller's label scope against the job's state at the time the command is processed.</summary>
 public static class LabelLimits
 {
-    /// <summary>Null: the command is within them.</summary>
-    /// <param name="present">The job of that name, also a deleted one of which something still runs; null: there is none.</param>
-    /// <param name="deleted">The one of that name that can be brought back; null: there is none.</param>
+    /// <summary>Returns the rejection, or null if the command is within the caller's scope.</summary>
+    /// <param name="present">The job with that name, including a deleted one that still has running executions. Null if there is none.</param>
+    /// <param name="deleted">The restorable job with that name in the trash. Null if there is none.</param>
     public static JobReply? Refuse(JobCommand command, JobDefinition? present, DeletedJob? deleted)
     {
         if (command.Caller is not { IsLimited: true } caller) return null;
@@ -20,7 +20,7 @@ public static class LabelLimits
         return isFree ? null : new JobReply.Refused($"the name '{put.Job}' is used by a job that '{caller.Name}' may not change; choose another name");
     }
 
-    /// <summary>Why the caller may not put a job that is defined so; null: its labels are theirs.</summary>
+    /// <summary>Why the caller may not save this definition. Null if its labels are within the caller's scope.</summary>
     public static string? WhyNot(Caller caller, JobDefinition job) =>
         caller.Covers(job) ? null : $"'{caller.Name}' has the role {caller.Standing}, and job '{job.Name}' would not have those labels. Add them to the job.";
 

@@ -6,7 +6,7 @@ namespace Dcron.Core.Access;
 /// <summary>The right that a command requires.</summary>
 public static class RequiredRights
 {
-    /// <summary>A variable is enough to run other code (<c>LD_PRELOAD</c>), so a run that changes anything but inputs is an edit.</summary>
+    /// <summary>A run that overrides anything but inputs requires the edit right, because a variable such as <c>LD_PRELOAD</c> can execute other code.</summary>
     public static Right For(JobCommand command) => command switch
     {
         JobCommand.Run { Overrides: var given } when given == given.OnlyInputs() => Right.Operate,
@@ -16,6 +16,6 @@ public static class RequiredRights
         _ => Right.Edit,
     };
 
-    /// <param name="id">Of a <see cref="PauseRule"/>.</param>
+    /// <param name="id">The ID of a <see cref="PauseRule"/>.</param>
     public static Right ForPause(string id) => id == PauseRule.AllJobs ? Right.EditAll : Right.Operate;
 }
