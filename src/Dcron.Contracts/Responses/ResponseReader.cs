@@ -51,15 +51,17 @@ public static class ResponseReader
         return pairs;
     }
 
-    private static object ReadValue(JsonElement json, Type type) =>
-        type == typeof(int) ? json.GetInt32()
-        : type == typeof(long) ? json.GetInt64()
-        : type == typeof(bool) ? json.GetBoolean()
-        : type == typeof(DateTimeOffset) ? json.GetDateTimeOffset()
-        : type == typeof(DateTime) ? json.GetDateTime()
-        : type == typeof(DateOnly) ? DateOnly.ParseExact(json.ToString(), "O", CultureInfo.InvariantCulture)
-        : type == typeof(JsonElement) ? (object)json
-        : throw new NotSupportedException($"A response field cannot be of type {type}. Add support for that type here.");
+    private static object ReadValue(JsonElement json, Type type)
+    {
+        if (type == typeof(int)) return json.GetInt32();
+        if (type == typeof(long)) return json.GetInt64();
+        if (type == typeof(bool)) return json.GetBoolean();
+        if (type == typeof(DateTimeOffset)) return json.GetDateTimeOffset();
+        if (type == typeof(DateTime)) return json.GetDateTime();
+        if (type == typeof(DateOnly)) return DateOnly.ParseExact(json.ToString(), "O", CultureInfo.InvariantCulture);
+        if (type == typeof(JsonElement)) return json;
+        throw new NotSupportedException($"A response field cannot be of type {type}. Add support for that type here.");
+    }
 
     private static object ReadRecord(JsonElement json, Type type)
     {
