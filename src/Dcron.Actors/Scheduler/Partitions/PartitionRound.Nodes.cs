@@ -26,7 +26,7 @@ internal sealed partial class PartitionRound
 
     private void Take(NodeLeaving leaving)
     {
-        // A drained node is expected to stop, so jobs do not wait for its return.
+        // Only an undrained node counts as stopping: the absence of a drained one is expected.
         if (partition.Nodes.Working(leaving.On) is { } node) partition.Stopped.Stops(node, now);
         MakeUnavailable(leaving.On, NodeStanding.Draining);
         ForJobsOn(leaving.On, d => Results.NodeLeaving(d, leaving.On));
