@@ -40,7 +40,7 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithExecutorRegistry(this AkkaConfigurationBuilder builder, DcronSettings settings) =>
         settings.TakesLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
 
-    /// <param name="trust">Null: the cluster has no certificates.</param>
+    /// <param name="trust">Null if the cluster has no certificates.</param>
     public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
         trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
 
@@ -56,7 +56,7 @@ public static class SchedulerHosting
         builder.WithActors((system, registry) =>
         {
             var (options, features) = (new PartitionOptions(formats, traces), FeaturesOf(system).ToArray());
-            // A singleton manager does not replace a singleton that stopped: a failed journal write would end all scheduling without a supervisor.
+            // The singleton manager does not replace a stopped singleton, so without a supervisor a failed journal write would end all scheduling.
             var scheduler = Props.Create(() => new SchedulerActor(settings, options, features, clock)).Supervised();
             var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);
             registry.Register<SchedulerActor>(system.ActorOf(ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton), ManagerName));

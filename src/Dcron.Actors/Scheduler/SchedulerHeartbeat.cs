@@ -7,10 +7,7 @@ using Dcron.Actors.Watchdog;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The scheduler's sign of life; its child, one per term. Each second it asks the scheduler and every partition for an answer, and tells the
-/// watchdogs which of them have not given one. So a beat says that the scheduler works, not only that its process lives.
-/// </summary>
+/// <summary>Sends the scheduler's heartbeat; one child actor per term. Every second it pings the scheduler and each partition, and reports the unresponsive ones to the watchdogs. A heartbeat therefore shows that the scheduler works, not only that its process is alive.</summary>
 internal sealed class SchedulerHeartbeat : UntypedActor
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -62,7 +59,7 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     {
         var silent = Enumerable.Range(0, asked.Count).Where(i => number - answered[i] > WatchdogActor.Patience.TotalSeconds).Select(NameOf);
         var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. expected.OfType<ExpectedDue>()]);
-        // What does not know that its scheduler is stuck would be lulled by its beat.
+        // Send no heartbeat if the scheduler itself is stuck, or the watchdogs would consider it healthy.
         if (!beat.Silent.Contains(NameOf(asked.Count - 1)))
             foreach (var watchdog in watchdogs()) watchdog.Tell(beat, Self);
         number++;
@@ -77,8 +74,8 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     }
 }
 
-/// <summary>To the scheduler and its partitions: do you take messages, and does the journal take yours? Answered by <see cref="BeatTaken"/>, or not at all.</summary>
+/// <summary>A ping to the scheduler or a partition. Answered by <see cref="BeatTaken"/> only if it processes messages and its journal accepts writes.</summary>
 internal sealed record AskBeat(int Index, long Number);
 
-/// <param name="Expected">What is due next there, where that is soon.</param>
+/// <param name="Expected">The partition's next due time, if it is soon.</param>
 internal sealed record BeatTaken(int Index, long Number, ExpectedDue? Expected);

@@ -4,19 +4,18 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>What the scheduler's journal holds: all that a new scheduler has to know before it plans.</summary>
+/// <summary>The state in the scheduler's journal, which a new scheduler needs before it plans.</summary>
 internal sealed class SchedulerState
 {
-    /// <summary>0: the cluster is new.</summary>
+    /// <summary>0 for a new cluster.</summary>
     public int Partitions { get; private set; }
 
     /// <summary>The last terms, oldest first.</summary>
     public ImmutableArray<TermBegan> Terms { get; private set; } = [];
 
-    /// <summary>Of the latest term; 0: there has been none.</summary>
+    /// <summary>The latest term, or 0 if there has been none.</summary>
     public long Term { get; private set; }
 
-    /// <summary>Nodes that somebody has taken out of work.</summary>
     public Drains Drains { get; private set; } = Drains.None;
 
     public NotedParents Parents { get; } = new();
@@ -29,7 +28,7 @@ internal sealed class SchedulerState
         Parents.Recover(snapshot.Follows);
     }
 
-    /// <summary>Takes an entry of the journal, in recovery as live. False: there is no such entry.</summary>
+    /// <summary>Applies a journal entry, during recovery or live. Returns false for an unknown type.</summary>
     public bool Apply(object entry)
     {
         switch (entry)

@@ -5,10 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Who gets a slot under the limits, over all partitions. The queue is made anew from what the partitions tell; a grant lasts until its
-/// partition has acted on it.
-/// </summary>
+/// <summary>Grants concurrency slots across all partitions. The queue is rebuilt from the partitions' reports, and a grant is held until its partition has applied it.</summary>
 internal sealed class SlotGrants(SlotLimits limits, int partitions)
 {
     private readonly SlotQueue queue = new(limits, partitions);
@@ -27,13 +24,13 @@ internal sealed class SlotGrants(SlotLimits limits, int partitions)
         queue.Note(noted.Index, noted.HeardGrant, noted.Jobs);
     }
 
-    /// <summary>What partitions are to be told now. To be asked by the clock, too: a slot is kept for one that needs several only for a while.</summary>
+    /// <summary>Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that needs several is held only for a limited time.</summary>
     public IEnumerable<(int Partition, SlotsGranted Grants)> Take(DateTimeOffset now) =>
         from grant in queue.GrantNext(now)
         group grant by grant.Partition into part
         select (part.Key, new SlotsGranted(began[part.Key], part.Max(g => g.Number), [.. part.Select(g => g.Place.Request.Attempt)]));
 
-    /// <summary>The head of the queue, as far as it fits into a message. The limits count all that wait.</summary>
+    /// <summary>The head of the queue, as far as it fits into a message. The limits count all waiting attempts.</summary>
     public QueueShown Show(AskQueue asked, DateTimeOffset now)
     {
         var shown = new QueueShown(queue.Limits, []);

@@ -3,18 +3,15 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Executors that stop, or have stopped, in order. While one still works on what it has it takes nothing new, and nobody can take its place
-/// yet: that time is none in which a node is missing.
-/// </summary>
-/// <param name="longestStop">One that says for longer that it stops is not about to come back.</param>
+/// <summary>Executors that are shutting down gracefully, or have done so. A stopping node takes no new work and cannot be replaced yet, so that time does not count as an absence of the node.</summary>
+/// <param name="longestStop">A node that is still stopping after this time is no longer expected to return soon.</param>
 internal sealed class StoppedNodes(TimeSpan longestStop)
 {
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
 
     private readonly Dictionary<string, Stop> byName = new(StringComparer.Ordinal);
 
-    /// <summary>The last answer, and when it holds: it is asked for in every round.</summary>
+    /// <summary>The last result and its validity period. Cached because every round needs it.</summary>
     private (ImmutableArray<StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? told;
 
     public void Stops(NodeInfo node, DateTimeOffset now)
@@ -31,7 +28,7 @@ internal sealed class StoppedNodes(TimeSpan longestStop)
         told = null;
     }
 
-    /// <summary>A process of the node is there.</summary>
+    /// <summary>Forgets the stop once a new process of the node is ready.</summary>
     public void Ready(NodeInfo node)
     {
         if (byName.TryGetValue(node.Name, out var known) && known.Node.Incarnation != node.Incarnation && byName.Remove(node.Name)) told = null;

@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Definitions that wait until it is known which jobs run after which, or for a storage format, until the request times out.</summary>
+/// <summary>Put requests that wait for the dependency graph or a storage format upgrade, until they time out.</summary>
 internal sealed class WaitingPuts(TimeSpan patience)
 {
     private readonly List<(JobCommand.Put Put, IActorRef Asker, DateTimeOffset At)> puts = [];
@@ -14,8 +14,8 @@ internal sealed class WaitingPuts(TimeSpan patience)
         puts.Add((put, asker, now));
     }
 
-    /// <summary>A later command for the same job is about to be carried out: what still waits must not undo it.</summary>
-    /// <returns>Who asked for that, and the answer.</returns>
+    /// <summary>Removes the job's waiting requests, so that they cannot undo a later command.</summary>
+    /// <returns>Their senders, each with the refusal to send.</returns>
     public IReadOnlyList<(IActorRef Asker, JobReply.Refused Reply)> TakeOvertaken(JobId job)
     {
         var reply = new JobReply.Refused(

@@ -8,7 +8,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;
 
-/// <summary>The keys under <c>dcron</c> that the actors read; what each means is said in reference.conf.</summary>
+/// <summary>The settings under <c>dcron</c> that the actors read. They are documented in reference.conf.</summary>
 public sealed record DcronSettings
 {
     public required string NodeName { get; init; }
@@ -31,51 +31,48 @@ public sealed record DcronSettings
     public required OrphanPolicy Orphans { get; init; }
     public TimeSpan ReturnGrace { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The command line that starts a shim; empty: commands are children of this process.</summary>
+    /// <summary>The command line that starts a shim. If empty, commands run as children of this process.</summary>
     public ImmutableArray<string> ShimProgram { get; init; } = [];
 
-    /// <summary>Where shims wait for the node's next process; null: nowhere, since no data folder is set.</summary>
+    /// <summary>The directory in which shims wait for the node's next process. Null without a data directory.</summary>
     public string? ShimFolder => StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
 
-    /// <summary>Takes the start ledger and the shim's socket while their disk fails; null: nothing does.</summary>
+    /// <summary>Holds the start ledger and the shim's socket while their disk is failing. Null if there is no fallback.</summary>
     public FallbackFolder? Fallback { get; init; }
 
-    /// <summary>Commands outlive this process, and the scheduler is to await them.</summary>
+    /// <summary>Whether commands outlive this process, so that the scheduler must await them.</summary>
     public bool Adopts => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
 
-    /// <summary>No job can start anywhere while this node is away, because the journal is on its disk. Its commands then need no fence.</summary>
+    /// <summary>Whether the journal is on this node's disk, so that no job can start elsewhere while it is down. Its commands then need no fence.</summary>
     public bool IsOnlyScheduler { get; init; }
 
     /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
     public Task FirstStartLoaded { get; init; } = Task.CompletedTask;
 
-    /// <summary>False: <see cref="MaxRunning"/> is the default, and work that needs no process has slots of its own.</summary>
+    /// <summary>If false, <see cref="MaxRunning"/> is the default, and work that needs no process has separate slots.</summary>
     public bool MaxRunningIsConfigured { get; init; }
 
-    /// <summary>Null: a share of <see cref="MaxRunning"/>.</summary>
+    /// <summary>If null, a share of <see cref="MaxRunning"/> is reserved.</summary>
     public int? ReservedSlots { get; init; }
 
-    /// <summary>Where an executor keeps what it has started; null: nowhere, since no data folder is set.</summary>
+    /// <summary>The file in which the executor records started attempts. Null without a data directory.</summary>
     public string? StartsFile { get; init; }
     public SlotLimits Limits { get; init; } = SlotLimits.None;
     public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
 
-    /// <summary>
-    /// This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.MembershipName"/>: a list in the store that it shares says which scheduler nodes
-    /// belong.
-    /// </summary>
+    /// <summary>Whether this node runs the membership actor, because a membership table in its shared store lists the scheduler nodes.</summary>
     public bool KeepsList { get; init; }
 
-    /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.GatewayName"/>, where executors dial in.</summary>
+    /// <summary>Whether this node runs a gateway for linked executors.</summary>
     public bool TakesLinks { get; init; }
 
-    /// <summary>Where a store rollback is recorded until a scheduler has taken it over; null: no data folder is set.</summary>
+    /// <summary>Records a store rollback until a scheduler has applied it. Null without a data directory.</summary>
     public RollbackFile? RollbackFile { get; init; }
 
-    /// <summary>What people call the cluster.</summary>
+    /// <summary>The cluster's display name.</summary>
     public string ClusterName { get; init; } = "dcron";
 
-    /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.NotifierName"/>, which tells others of executions.</summary>
+    /// <summary>Whether this node runs the notifier, which reports executions to external systems.</summary>
     public bool Notifies { get; init; }
 
     /// <summary>The defaults: this assembly's commented reference.conf.</summary>

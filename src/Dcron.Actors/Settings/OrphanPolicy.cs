@@ -1,14 +1,14 @@
 namespace Dcron.Actors.Settings;
 
-/// <summary>What becomes of work that outlived its node's process.</summary>
+/// <summary>How to handle commands that outlived their node's process.</summary>
 public enum OrphanPolicy
 {
-    /// <summary>End it: SIGTERM, and SIGKILL to all that is left.</summary>
+    /// <summary>Send SIGTERM, and then SIGKILL to the remaining processes.</summary>
     Kill = 0,
 
-    /// <summary>Let it end by itself.</summary>
+    /// <summary>Let the command finish.</summary>
     Wait = 1,
 
-    /// <summary>Take it over from its shim, with its exit code and output. What no shim holds is ended, as with <see cref="Kill"/>.</summary>
+    /// <summary>Adopt the command from its shim, with its exit code and output. Commands without a shim are killed.</summary>
     Adopt = 2,
 }

@@ -3,19 +3,19 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;
 
-/// <summary>A store rollback that no scheduler has taken over yet.</summary>
+/// <summary>A store rollback that no scheduler has applied yet.</summary>
 /// <param name="CatchUp">The operator wants the missing window to run by each job's misfire policy.</param>
 /// <param name="Paused">The operator wants all jobs paused before anything runs.</param>
 public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused);
 
-/// <summary>Keeps a <see cref="RollbackNotice"/> in the data folder across the restart that follows a rollback.</summary>
+/// <summary>Keeps a <see cref="RollbackNotice"/> in the data directory across the restart that follows a rollback.</summary>
 public sealed record RollbackFile(string Path)
 {
-    /// <summary>Null: no data folder is set.</summary>
+    /// <summary>Null without a data directory.</summary>
     public static RollbackFile? Of(string? dataDir, string node) =>
         string.IsNullOrEmpty(dataDir) ? null : new RollbackFile(System.IO.Path.Combine(dataDir, $"{node}.rollback"));
 
-    /// <summary>Null: there is none. An unreadable file counts as the safest notice: no catch-up, and paused.</summary>
+    /// <summary>Null if the file does not exist. An unreadable file counts as the safest notice: no catch-up, and paused.</summary>
     public RollbackNotice? Read()
     {
         if (!File.Exists(Path)) return null;
@@ -37,7 +37,7 @@ public sealed record RollbackFile(string Path)
         PrivateFile.Write(Path, JsonSerializer.SerializeToUtf8Bytes(notice));
     }
 
-    /// <summary>A newer notice stays.</summary>
+    /// <summary>Deletes the file, unless it holds a newer notice.</summary>
     public void Delete(RollbackNotice applied)
     {
         if (Read() == applied) File.Delete(Path);

@@ -7,12 +7,9 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>
-/// One trace for each execution, for whoever listens to the source <see cref="Name"/>. Its ids, and whether it is sampled, follow from the execution's
-/// id: so all nodes and terms agree on them, and nothing of it travels or is stored. A span is made when it is over.
-/// </summary>
-/// <param name="cluster">Keeps the traces of clusters with the same jobs apart.</param>
-/// <param name="ratio">The part of all executions that is sampled, from 0 to 1.</param>
+/// <summary>Emits one trace per execution on the activity source <see cref="Name"/>. The trace IDs and the sampling decision derive from the execution ID, so all nodes and terms agree on them without sending or storing anything. A span is created after it has ended.</summary>
+/// <param name="cluster">Separates the traces of clusters that have the same jobs.</param>
+/// <param name="ratio">The fraction of executions to sample, from 0 to 1.</param>
 public sealed class ExecutionTraces(string cluster, double ratio)
 {
     public const string Name = "Dcron";
@@ -21,7 +18,7 @@ public sealed class ExecutionTraces(string cluster, double ratio)
 
     private static readonly ActivitySource Source = new(Name);
 
-    /// <summary>What makes the work's own spans children of its span <c>run</c>, as W3C Trace Context writes it.</summary>
+    /// <summary>The W3C <c>traceparent</c> value that makes the work's own spans children of its <c>run</c> span.</summary>
     internal string TraceParentOf(AttemptId attempt)
     {
         var hash = HashOf(attempt.Execution.ToString());
@@ -32,7 +29,7 @@ public sealed class ExecutionTraces(string cluster, double ratio)
 
     internal void Started(ArmedAttempt attempt, DateTimeOffset at) => Tell(attempt, new TraceSpan("start", attempt.ToStartAt, at));
 
-    /// <summary>Null: it is not sampled.</summary>
+    /// <summary>Null if the execution is not sampled.</summary>
     internal SampledExecution? Sample(ExecutionId id)
     {
         var hash = HashOf(id.ToString());
@@ -45,9 +42,9 @@ public sealed class ExecutionTraces(string cluster, double ratio)
     internal static void Tell(SampledExecution of, TraceSpan span)
     {
         var parent = new ActivityContext(of.Trace, span.Id == of.Root ? default : of.Root, ActivityTraceFlags.Recorded);
-        // Else the root would become a child of the request that has woken this thread.
+        // Otherwise the root span would become a child of the request that woke this thread.
         Activity.Current = null;
-        // The two instants may be of two clocks.
+        // The start and end may come from different clocks, so the start may be the later one.
         using var activity = Source.StartActivity(span.Name, ActivityKind.Internal, parent, startTime: span.From < span.To ? span.From : span.To);
         if (activity is null) return;
         if (span.Id is { } id) SpanIdOf(activity) = id.ToHexString();
@@ -70,21 +67,21 @@ public sealed class ExecutionTraces(string cluster, double ratio)
 
     private byte[] HashOf(string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}/{id}"));
 
-    // By the last bits of the trace's id, as OpenTelemetry's consistent sampling has it: a smaller ratio keeps a part of what a larger one keeps.
+    // Uses the low bits of the trace ID, like OpenTelemetry's consistent sampling, so a smaller ratio keeps a subset of a larger one.
     private bool IsSampled(byte[] hash) =>
         (BinaryPrimitives.ReadInt64BigEndian(hash.AsSpan(SpanBytes)) & ((1L << SampledBits) - 1)) >= (long)((1 - ratio) * (1L << SampledBits));
 
-    // .NET lets the id of a trace be chosen, but not that of a span; and others name these spans as their parent before they exist.
+    // .NET can set a trace ID but not a span ID. Ours must be predictable, because other spans refer to them as parents in advance.
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_spanId")]
     private static extern ref string? SpanIdOf(Activity activity);
 }
 
 internal sealed record SampledExecution(ExecutionId Id, ActivityTraceId Trace, ActivitySpanId Root);
 
-/// <summary>All that a span can say. It has no place for a command, a URL, output or a reason, which may hold secrets.</summary>
+/// <summary>The data of a span. It deliberately has no command, URL, output or reason, which may contain secrets.</summary>
 internal readonly record struct TraceSpan(string Name, DateTimeOffset From, DateTimeOffset To)
 {
-    /// <summary>Null: any.</summary>
+    /// <summary>Null for a random ID.</summary>
     public ActivitySpanId? Id { get; init; }
 
     public AttemptId? Attempt { get; init; }

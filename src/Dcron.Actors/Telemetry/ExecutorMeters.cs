@@ -3,7 +3,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>What an executor measures of its work, for whoever listens to the meter <see cref="Name"/>. Costs next to nothing while nobody does.</summary>
+/// <summary>Executor metrics on the meter <see cref="Name"/>. Nearly free without a listener.</summary>
 internal sealed class ExecutorMeters : IDisposable
 {
     public const string Name = "Dcron.Executor";
@@ -21,7 +21,7 @@ internal sealed class ExecutorMeters : IDisposable
 
     private sealed record Standing(int Armed, int Running, long Term);
 
-    /// <param name="scope">Tells this meter from others of its name in one process; null: there are none.</param>
+    /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public ExecutorMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
@@ -32,7 +32,7 @@ internal sealed class ExecutorMeters : IDisposable
             "dcron.attempt.duration", "s", "Duration of attempts, by outcome.",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds });
         ended = meter.CreateCounter<long>("dcron.attempts.ended", unit: null, "Attempts that ended on this node, by outcome.");
-        // As Dkron documents them.
+        // These names follow Dkron's documentation.
         succeeded = meter.CreateCounter<long>("dkron.job.executions.succeeded", unit: null, "Attempts that succeeded on this node, by job_name.");
         failed = meter.CreateCounter<long>("dkron.job.executions.failed", unit: null, "Attempts that failed on this node, by job_name.");
         meter.CreateObservableGauge("dcron.attempts.armed", () => standing.Armed, unit: null, "Armed attempts, which this node will start on its own.");
@@ -40,7 +40,7 @@ internal sealed class ExecutorMeters : IDisposable
         meter.CreateObservableGauge("dcron.scheduler.term", () => standing.Term, unit: null, "Highest scheduler term that this node has seen.");
     }
 
-    /// <summary>Prometheus sees no increase in a series that begins at 1.</summary>
+    /// <summary>Initializes the job's counters to 0, because Prometheus sees no increase in a series that begins at 1.</summary>
     public void Armed(ArmedAttempt attempt)
     {
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
@@ -59,7 +59,7 @@ internal sealed class ExecutorMeters : IDisposable
         else if (result.Outcome is Outcome.Failed or Outcome.TimedOut) failed.Add(1, job);
     }
 
-    /// <summary>How things stand; to be called now and then.</summary>
+    /// <summary>Call periodically.</summary>
     public void Note(int armed, int running, long term) => standing = new Standing(armed, running, term);
 
     public void Dispose() => meter.Dispose();

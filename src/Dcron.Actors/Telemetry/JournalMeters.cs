@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>How long the node that schedules waits for its journal, and history nodes for their store, for whoever listens to the meter <see cref="Name"/>.</summary>
+/// <summary>Write latency of the journal and of the history store, on the meter <see cref="Name"/>.</summary>
 internal static class JournalMeters
 {
     public const string Name = "Dcron.Journal";

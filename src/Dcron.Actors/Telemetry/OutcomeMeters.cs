@@ -4,14 +4,14 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>What became of due times while this process scheduled. No executor can count what was lost with it, or never reached one.</summary>
+/// <summary>Counts the outcomes of due times while this process is the active scheduler. Executors cannot count executions that were lost with them or never reached one.</summary>
 internal static class OutcomeMeters
 {
     private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
     private static readonly long[] Ended = new long[(int)Outcomes.Max() + 1];
     private static long missed;
 
-    /// <summary>On every scheduler node, from its start: Prometheus sees no increase in a counter that is born with its first loss.</summary>
+    /// <summary>Call at the start of every scheduler node, because Prometheus sees no increase in a counter that first appears at 1.</summary>
     public static void ShowOn(Meter meter)
     {
         meter.CreateObservableCounter(

@@ -2,7 +2,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>The scheduler's spans of one round of a partition: gathered while it decides, told when the journal has its events.</summary>
+/// <summary>The scheduler's spans for one partition round. They are collected during the round, and emitted once its events are durable.</summary>
 internal sealed class RoundSpans(ExecutionTraces traces)
 {
     private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> noted = [];
@@ -21,7 +21,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
         noted.Add((sampled, ended, open));
     }
 
-    /// <param name="writing">How long the journal took.</param>
+    /// <param name="writing">The duration of the journal write.</param>
     public void Tell(long term, TimeSpan writing, DateTimeOffset durable)
     {
         foreach (var (of, e, before) in noted)
@@ -51,7 +51,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
         _ => [new("plan", e.At, decided), new("persist", decided, durable)],
     };
 
-    // Not the executor's to tell: the work's own spans have a parent also where its node is lost, and only one where its end is reported twice.
+    // The scheduler emits this span, not the executor, so that it exists even if the node is lost, and only once if the result is reported twice.
     private TraceSpan RunOf(JobEvent.AttemptFinished e, OpenExecution? before)
     {
         var presumed = e.Result.Outcome == Outcome.Lost ? before?.Attempts.FirstOrDefault(a => a.Id == e.Attempt)?.StartAt : null;

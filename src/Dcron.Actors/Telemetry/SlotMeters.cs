@@ -4,7 +4,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>How full the limits are, on the node that schedules.</summary>
+/// <summary>Usage of the concurrency limits, on the node of the active scheduler.</summary>
 internal sealed class SlotMeters : IDisposable
 {
     public const string Name = "Dcron.Scheduler";
@@ -12,7 +12,7 @@ internal sealed class SlotMeters : IDisposable
     private readonly Meter meter;
     private ImmutableArray<LimitView> limits = [];
 
-    /// <param name="scope">Tells this meter from others of its name in one process; null: there are none.</param>
+    /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public SlotMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
@@ -21,7 +21,6 @@ internal sealed class SlotMeters : IDisposable
         meter.CreateObservableGauge("dcron.slots.waiting", () => Of(l => l.Waiting), unit: null, "Attempts waiting for a slot, by limit.");
     }
 
-    /// <summary>How things stand by now.</summary>
     public void Note(ImmutableArray<LimitView> now) => ImmutableInterlocked.InterlockedExchange(ref limits, now);
 
     public void Dispose() => meter.Dispose();

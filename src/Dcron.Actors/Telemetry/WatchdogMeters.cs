@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>What a watchdog sees of the scheduler, for whoever listens to the meter <see cref="Name"/>.</summary>
+/// <summary>The watchdog's metrics about the scheduler, on the meter <see cref="Name"/>.</summary>
 internal sealed class WatchdogMeters : IDisposable
 {
     public const string Name = "Dcron.Watchdog";
@@ -13,7 +13,7 @@ internal sealed class WatchdogMeters : IDisposable
 
     private sealed record Standing(TimeSpan Silence, int SilentParts);
 
-    /// <param name="scope">Tells this meter from others of its name in one process; null: there are none.</param>
+    /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public WatchdogMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
@@ -27,7 +27,7 @@ internal sealed class WatchdogMeters : IDisposable
 
     public void Alarm() => alarms.Add(1);
 
-    /// <summary>How things stand; to be called whenever that changes.</summary>
+    /// <summary>Call whenever the values change.</summary>
     public void Note(TimeSpan silence, int silentParts) => standing = new Standing(silence, silentParts);
 
     public void Dispose() => meter.Dispose();

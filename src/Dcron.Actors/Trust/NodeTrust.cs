@@ -3,24 +3,24 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 
-/// <summary>The credentials of a running node, which change while it runs. For any thread; nothing here reads a file.</summary>
+/// <summary>The credentials of a running node, which can be replaced at run time. Thread-safe, and never reads a file.</summary>
 public sealed class NodeTrust(NodeCredentials first, TimeProvider clock)
 {
     private volatile NodeCredentials present = first;
 
-    /// <summary>Certificate, authorities or revocations are others now. Raised on any thread.</summary>
+    /// <summary>Raised on any thread when the certificate, the CAs or the revocations change.</summary>
     public event EventHandler? Changed;
 
     public NodeCredentials Present => present;
 
-    /// <summary>With its key.</summary>
+    /// <summary>The certificate with its private key.</summary>
     public X509Certificate2 Certificate => present.Certificate;
 
     public NodeIdentity Identity { get; } = first.IdentityOf(first.Certificate) ?? throw new ArgumentException(
         "This is not a node certificate.", nameof(first));
 
-    /// <summary>What new tokens carry; null: the cluster has no authority of its own.</summary>
-    // Of the old authority until it is gone: all certificates lead to that one.
+    /// <summary>The CA fingerprint that new tokens carry. Null if the cluster has no CA of its own.</summary>
+    // During a rotation, use the old CA until it is removed, because all certificates chain to it.
     public string? Fingerprint => present is { RolesByName: null, Roots: [var oldest, ..] } ? Fingerprints.Of(oldest) : null;
 
     /// <inheritdoc cref="NodeCredentials.Check"/>

@@ -10,10 +10,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 
-/// <summary>
-/// Keeps invitations, nodes, revocations and the steps of a new authority; the scheduler starts it where its node has a certificate. It has no key and
-/// signs nothing. Nodes report to it every few seconds, so one that starts anew soon knows again whom to tell.
-/// </summary>
+/// <summary>Stores invitations, trusted nodes, revocations and the progress of a CA rotation. The scheduler starts it if its node has a certificate. It holds no key and signs nothing. Nodes report every few seconds, so a restarted actor soon knows its subscribers again.</summary>
 internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock)
     : ClusterStateActor(JournalId, term, clock, factsFrom: scheduler)
 {
@@ -40,7 +37,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         return true;
     }
 
-    // The node's file is ahead of a journal from a backup, and of one whose jobs were taken into a new cluster.
+    // The node's file is ahead of the journal after a restore from a backup, or after the jobs were moved to a new cluster.
     protected override void Enter()
     {
         var own = trust.Present.Cluster;
@@ -93,7 +90,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         }
         catch (CryptographicException)
         {
-            // As any other that is not believed.
+            // Handled like any other untrusted certificate.
         }
 
         Log.Warning("Node {0} reported a certificate that is invalid or not its own.", report.Node);

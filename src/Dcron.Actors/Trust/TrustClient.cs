@@ -6,10 +6,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 
-/// <summary>The way to the keeper of trust. It checks no rights.</summary>
+/// <summary>Client of the trust actor. It performs no authorization.</summary>
 public interface ITrustClient
 {
-    /// <summary>The name of the node that asks.</summary>
+    /// <summary>The name of this node.</summary>
     string Node { get; }
 
     /// <exception cref="SchedulerUnavailableException"/>
@@ -18,7 +18,7 @@ public interface ITrustClient
 
 public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings settings) : ITrustClient
 {
-    /// <summary>So long after a takeover the new keeper knows of every node.</summary>
+    /// <summary>Also the time that a new trust actor needs to learn of every node after a failover.</summary>
     public static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(3);
 
     public string Node => settings.NodeName;
@@ -27,7 +27,7 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
         await TryAskAsync<TrustAnswer>(command, settings.ClientTimeout, cancel) ?? throw new SchedulerUnavailableException(
             $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry.");
 
-    /// <returns>Null: there was nothing new for a while, or no scheduler.</returns>
+    /// <returns>Null if nothing changed within the report interval, or no scheduler answered.</returns>
     public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) => TryAskAsync<ClusterTrust>(report, ReportEvery, cancel);
 
     private async Task<T?> TryAskAsync<T>(object message, TimeSpan within, CancellationToken cancel)

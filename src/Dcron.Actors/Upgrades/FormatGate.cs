@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;
 
-/// <summary>The version in the store by which a release decides at its start whether it can read the data.</summary>
+/// <summary>The format version in the store, which a release checks at startup to decide whether it can read the data.</summary>
 public interface IFormatMark
 {
     Task<StoreFormat> ReadFormatAsync(CancellationToken cancel);
@@ -12,10 +12,7 @@ public interface IFormatMark
     Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel);
 }
 
-/// <summary>
-/// Decides whether this node may store or send what an earlier release cannot read. All members have to admit the format, and the store is
-/// marked first: otherwise a node of that release would start, and fail only when it takes over.
-/// </summary>
+/// <summary>Decides whether this node may store or send data that an older release cannot read. All members must accept the format, and the store is marked first. Otherwise a node of that release would start, and fail only at a failover.</summary>
 /// <param name="members">The roles of each member.</param>
 public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<string>>> members, ILogger log, TimeProvider clock)
 {
@@ -30,13 +27,10 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
     internal static IReadOnlyList<string> HoldersAmong(IEnumerable<IReadOnlySet<string>> members, StoreFormat format) =>
         [.. members.Where(roles => !NodeRoles.Admits(roles, format)).Select(roles => NodeRoles.NameOf(roles) ?? "")];
 
-    /// <summary>False outside a cluster, where a node cannot know who would object. Asking changes nothing in the store.</summary>
+    /// <summary>Whether all members accept the format. False outside a cluster, where the members are unknown. Does not change the store.</summary>
     public bool AllAdmit(StoreFormat format) => HoldersOf(format).Count == 0 && members().Any();
 
-    /// <summary>
-    /// Whether the format may be written. Ask only when there is something to write, because passing rules out a rollback. It never waits:
-    /// the first call starts to mark the store, and the answer is false until that is done.
-    /// </summary>
+    /// <summary>Whether the format may be written. Call it only when there is something to write, because enabling a format rules out a rollback. It never blocks: the first call starts marking the store, and the result is false until that is done.</summary>
     public bool TryPass(StoreFormat format)
     {
         if (!AllAdmit(format)) return false;
@@ -50,7 +44,7 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
         }
     }
 
-    /// <summary>As <see cref="TryPass"/>, for a caller that can wait until the store is marked. It never fails.</summary>
+    /// <summary>Like <see cref="TryPass"/>, but waits until the store is marked. It never throws.</summary>
     public Task<bool> PassAsync(StoreFormat format)
     {
         if (TryPass(format)) return Task.FromResult(true);

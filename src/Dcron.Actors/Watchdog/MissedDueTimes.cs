@@ -4,13 +4,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Watchdog;
 
-/// <summary>What should have happened while a scheduler was silent. Pure.</summary>
+/// <summary>Computes the due times that passed while a scheduler was unresponsive.</summary>
 internal static class MissedDueTimes
 {
-    /// <summary>More than these are not counted: it is an alarm, not an account.</summary>
+    /// <summary>An alarm needs no exact count.</summary>
     private const int MaxPerJob = 1000;
 
-    /// <summary>Due times of each job since it was last heard of and through <paramref name="now"/>, found anew from the schedules; jobs without any are left out.</summary>
+    /// <summary>Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any are omitted.</summary>
     public static ImmutableArray<(JobId Job, int DueTimes)> DueMeanwhile(IEnumerable<ExpectedDue> expected, DateTimeOffset now) =>
         [.. expected.Select(e => (e.Job, DueTimes: Count(e, now))).Where(x => x.DueTimes > 0)];
 

@@ -7,17 +7,13 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Watchdog;
 
-/// <summary>
-/// Watches the scheduler, one on every scheduler-role node at /user/watchdog: a scheduler that is stuck, or gone without another in its
-/// place, cannot say so itself. Raises an alarm in the log, the metrics and the updates, and finds from the schedules what was due meanwhile.
-/// It changes nothing: who schedules is the cluster's decision.
-/// </summary>
+/// <summary>Detects a scheduler that is stuck, or gone without a successor. Runs on every scheduler node at /user/watchdog. It raises an alarm in the log, the metrics and the event stream, with the due times that have passed. It only observes: the cluster decides which node schedules.</summary>
 internal sealed class WatchdogActor : UntypedActor
 {
-    /// <summary>The scheduler beats once a second: beyond this, more than two beats are missing.</summary>
+    /// <summary>Heartbeats are sent every second, so this means that more than two are missing.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a node that has just started waits for the first one: it may have to join, and the scheduler to recover.</summary>
+    /// <summary>Longer, because a new node may still have to join, and the scheduler to recover.</summary>
     public static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -34,7 +30,7 @@ internal sealed class WatchdogActor : UntypedActor
     private long? toldAt;
     private ImmutableArray<string> silentParts = [];
 
-    /// <param name="isSpokesman">Of all watchdogs one tells the watchers: whether it is this one, given the node of the scheduler.</param>
+    /// <param name="isSpokesman">Given the scheduler's node, whether this is the one watchdog that publishes updates.</param>
     public WatchdogActor(TimeProvider clock, Func<string, bool> isSpokesman, Action<Update> publish)
     {
         (this.clock, this.isSpokesman, this.publish) = (clock, isSpokesman, publish);
@@ -54,7 +50,7 @@ internal sealed class WatchdogActor : UntypedActor
         switch (message)
         {
             case SchedulerBeat m when last is null || m.Term >= last.Term: Hear(m); break;
-            case SchedulerBeat: break; // of an old scheduler that does not know yet
+            case SchedulerBeat: break; // from a replaced scheduler
             case Look: LookAtIt(); break;
             default: Unhandled(message); break;
         }

@@ -9,7 +9,7 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-// The pages of a backup, and what restores them.
+// Backup pages and restore commands.
 internal static partial class WireMapper
 {
     public static Proto.BackupPage ToProto(TokenCommand.Restore asked) => ToProto(new BackupPage { Tokens = asked.Tokens });
@@ -18,7 +18,7 @@ internal static partial class WireMapper
     public static Proto.BackupPage ToProto(RestoreIncidents asked) => ToProto(new BackupPage { Troubles = asked.Troubles });
     public static RestoreIncidents ToIncidentRestore(Proto.BackupPage page) => new(ToCore(page).Troubles);
 
-    /// <summary>Without the definition, which stands beside it.</summary>
+    /// <summary>Omits the definition, which the enclosing message carries.</summary>
     public static Proto.JobState? Saved(JobState? job)
     {
         var proto = job?.ToProto();

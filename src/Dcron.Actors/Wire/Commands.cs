@@ -94,7 +94,7 @@ internal static partial class WireMapper
     public static JobCommand.Backfill ToCore(this Proto.BackfillJob command) =>
         new(Job(command.Job), command.Id, command.Revision, Instant(command.From), Instant(command.To), command.Due.Read(DueTime), command.MaxParallel);
 
-    // Most runs change nothing of their job's work, and then nothing is written.
+    // Most runs have no overrides, and then the field is omitted.
     public static Proto.RunOverrides? ToProto(this RunOverrides? overrides) =>
         overrides is null or { IsEmpty: true }
             ? null
