@@ -109,9 +109,11 @@ internal static partial class WireMapper
 
     public static partial Proto.RunRequest? ToProto(this RunRequest? model);
 
-    public static RunRequest? ToCore(this Proto.RunRequest? request) =>
-        request is null ? null
-            : new RunRequest(request.Forced, OrNone(request.Overrides)) { By = request.By, InPlaceOf = request.HasInPlaceOf ? request.InPlaceOf : null };
+    public static RunRequest? ToCore(this Proto.RunRequest? request)
+    {
+        if (request is null) return null;
+        return new RunRequest(request.Forced, OrNone(request.Overrides)) { By = request.By, InPlaceOf = request.HasInPlaceOf ? request.InPlaceOf : null };
+    }
 
     public static partial Proto.PauseRules ToProto(this PauseRules model);
     public static partial PauseRules ToCore(this Proto.PauseRules proto);
