@@ -3,12 +3,12 @@ using Akka.Configuration;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>Tells Akka which types may cross nodes or enter the journal, and to refuse all others.</summary>
+/// <summary>Configures Akka to serialize only the registered types, for remoting and the journal.</summary>
 public static class DcronSerialization
 {
     private const string Resource = "Dcron.Actors.Wire.serialization.conf";
 
-    /// <summary>The strict settings and the binding of every registered type. Belongs above all other configuration, so that none can loosen it.</summary>
+    /// <summary>The strict settings and the binding of every registered type. Must override all other configuration, so that nothing can loosen it.</summary>
     public static Config Config()
     {
         var text = new StringBuilder(Strict()).AppendLine("akka.actor.serialization-bindings {");
@@ -24,7 +24,7 @@ public static class DcronSerialization
         return reader.ReadToEnd();
     }
 
-    /// <summary>Without version, so that a new build of the model is the same type.</summary>
+    /// <summary>Omits the assembly version, so that the name is the same in every build.</summary>
     private static string NameOf(Type type)
     {
         var assembly = type.Assembly.GetName().Name;

@@ -4,10 +4,7 @@ using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Writes and reads the types of <see cref="WireTable"/>, and no other, for remoting, journal and snapshots. Whatever cannot be written
-/// or read throws a <see cref="SerializationException"/> that names it.
-/// </summary>
+/// <summary>Serializes only the types of <see cref="WireTable"/>, for remoting, the journal and snapshots. Any failure throws a <see cref="SerializationException"/> that names the type or manifest.</summary>
 public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int Number = 4707;

@@ -38,7 +38,7 @@ internal static partial class WireMapper
     [UserMapping(Default = false)]
     private static partial JobDefinition Plain(Proto.JobDefinition proto);
 
-    // What most of a hundred thousand jobs have in common is in memory once.
+    // Shares one instance of each default value, to save memory with 100,000 jobs.
     private static T Usual<T>(T read, T usual) where T : class => read.Equals(usual) ? usual : read;
 
     private static string ScheduleText(Schedule schedule) => schedule is AfterSchedule ? "" : schedule.Text;

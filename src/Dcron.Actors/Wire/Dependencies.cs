@@ -9,7 +9,7 @@ namespace Dcron.Actors.Wire;
 // The state of dependent jobs and of backfills.
 internal static partial class WireMapper
 {
-    // Most jobs follow none and are followed by none.
+    // Most jobs have no dependencies, and then the field is omitted.
     public static Proto.Following? ToProto(this DependencyInbox inbox)
     {
         if (inbox == DependencyInbox.None) return null;

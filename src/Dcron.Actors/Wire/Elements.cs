@@ -19,8 +19,7 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-// Mapperly takes the elements of a repeated field for nullable, and uses a method for them only if its signature says the same. Without
-// these it would generate a second mapping that ignores the hand-written one; WireMapperSpec fails if that happens.
+// Mapperly treats the elements of a repeated field as nullable, and uses a method for them only if its signature matches. Without these it would generate a second mapping that ignores the manual one. WireMapperSpec fails if that happens.
 #nullable disable warnings
 internal static partial class WireMapper
 {

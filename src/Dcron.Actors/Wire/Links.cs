@@ -42,7 +42,7 @@ internal static partial class WireMapper
         return new() { Node = asked.Node, Manifest = row.Manifest, Question = ByteString.CopyFrom(row.Write(asked.Question)), IsPassedOn = asked.IsPassedOn };
     }
 
-    // The executor takes it for the word of a scheduler node, so no order may travel in it.
+    // Allow only the listed queries: the executor trusts this as coming from a scheduler node, so it must not carry orders.
     public static AskLinked ToCore(Proto.AskLinked asked) =>
         WireTable.ByManifest.TryGetValue(asked.Manifest, out var row) && AskLinked.Questions.Contains(row.Type)
             ? new(asked.Node, row.Read(asked.Question.ToByteArray()), asked.IsPassedOn)

@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>The content of the local planner's files.</summary>
+/// <summary>Serializes the local planner's files.</summary>
 internal static class LocalFiles
 {
     public static byte[] Encode(LocalState state) => state.ToProto().ToByteArray();

@@ -7,7 +7,7 @@ internal sealed class MessageBudget(int maxBytes = MessageSize.BatchBytes)
 {
     public int Bytes { get; private set; }
 
-    /// <summary>False: the item belongs in the next message.</summary>
+    /// <summary>Returns false if the item belongs in the next message.</summary>
     public bool TryAdd(int itemBytes)
     {
         if (Bytes > 0 && Bytes + (long)itemBytes > maxBytes) return false;

@@ -16,13 +16,13 @@ namespace Dcron.Actors.Wire;
 /// </summary>
 internal static class MessageSize
 {
-    /// <summary>The most that one message may carry. The rest of a 4 MB frame, of remoting or of a link, is for headers and envelopes.</summary>
+    /// <summary>The maximum payload of a message. The rest of a 4 MB frame, of remoting or of a link, is for headers and envelopes.</summary>
     public const int MaxBytes = 3_900_000;
 
     /// <summary>The target size of a batch in a stream. Heartbeats share the connection, and must not wait behind a full frame.</summary>
     public const int BatchBytes = 512 * 1024;
 
-    /// <summary>The most that the tag of a repeated field takes.</summary>
+    /// <summary>The maximum size of a repeated field's tag.</summary>
     private const int TagBytes = 2;
 
     /// <summary>The size of a whole message, which must be a type of <see cref="WireTable"/>.</summary>

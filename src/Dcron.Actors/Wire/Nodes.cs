@@ -9,7 +9,7 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-// Membership, drains, and what operators see of nodes.
+// Membership, drains and node status.
 internal static partial class WireMapper
 {
     public static partial Proto.AskMembership ToProto(this AskMembership model);

@@ -5,10 +5,7 @@ using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Stands in the place, and under the number, of one of Akka's own serializers that would create any type a payload names. It refuses to
-/// write and to read. Its payload is never looked at, and the type that it names is never loaded.
-/// </summary>
+/// <summary>Replaces an Akka serializer that would instantiate any type that a payload names, under the same identifier. It refuses to write and to read, never inspects the payload, and never loads the named type.</summary>
 public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier, string replaced) : SerializerWithStringManifest(system)
 {
     public override int Identifier => identifier;
@@ -25,18 +22,18 @@ public abstract class RefusingSerializer(ExtendedActorSystem system, int identif
         new($"{message.GetType()} may not cross nodes or enter the journal: it is not registered, and {replaced} is turned off.");
 }
 
-/// <summary>In the place of Newtonsoft JSON, Akka's fallback for every type that nobody registered.</summary>
+/// <summary>Replaces Newtonsoft JSON, Akka's fallback for unregistered types.</summary>
 public sealed class JsonRefused : RefusingSerializer
 {
-    /// <param name="settings">Akka hands over those of the serializer replaced; nothing here heeds them.</param>
+    /// <param name="settings">Ignored. Akka passes the settings of the replaced serializer.</param>
     public JsonRefused(ExtendedActorSystem system, Config settings)
         : base(system, 1, "Newtonsoft JSON")
     {
     }
 }
 
-/// <summary>In the place of the serializer that creates protobuf messages by the name of their class.</summary>
+/// <summary>Replaces the serializer that creates Protobuf messages by class name.</summary>
 public sealed class ProtobufByNameRefused(ExtendedActorSystem system) : RefusingSerializer(system, 2, "protobuf by class name");
 
-/// <summary>In the place of the serializer of remote deployment, which lets another node create any actor here.</summary>
+/// <summary>Replaces the serializer for remote deployment, which would let another node create any actor here.</summary>
 public sealed class RemoteDeploymentRefused(ExtendedActorSystem system) : RefusingSerializer(system, 3, "remote deployment");

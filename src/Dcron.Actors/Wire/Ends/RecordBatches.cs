@@ -6,10 +6,7 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Ends;
 
-/// <summary>
-/// The bytes of <see cref="Proto.RecordAttempts"/>, by way of one Protobuf object for all records: four for each, on both sides, were half of what an end
-/// allocated on its way to the history of another node.
-/// </summary>
+/// <summary>Serializes <see cref="Proto.RecordAttempts"/> through one reused Protobuf object. Four new objects per record on each side would be half of all allocations for sending a result to another node's history.</summary>
 internal static class RecordBatches
 {
     private const uint FromTag = (Proto.RecordAttempts.FromFieldNumber << 3) | (int)WireFormat.WireType.Fixed64;
@@ -65,7 +62,7 @@ internal static class RecordBatches
 
     private static Proto.AttemptRecord Empty() => new() { Id = new(), Result = new() };
 
-    // What a job keeps is not reused: a record that lacks it has to be refused, and not taken to say that nothing is kept.
+    // The retention policy object is not reused: a record without one must be rejected, not read as "keep nothing".
     private static Proto.AttemptRecord Clear(Proto.AttemptRecord proto)
     {
         var (id, result) = (proto.Id, proto.Result);

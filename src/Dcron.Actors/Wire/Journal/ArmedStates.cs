@@ -3,7 +3,7 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>As <see cref="FireEvents"/>, for the executions in a snapshot that are only armed: a job may have fifteen of them.</summary>
+/// <summary>Reuses Protobuf objects like <see cref="FireEvents"/>, for a snapshot's executions that are only armed. A job may have fifteen of them.</summary>
 internal sealed class ArmedStates
 {
     private readonly List<Proto.OpenExecution> armed = [];

@@ -3,17 +3,14 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>
-/// Writes the three events of a plain fire into the same three messages again and again: new ones would be a dozen objects for each fire.
-/// What it returns is good until it is asked again.
-/// </summary>
+/// <summary>Reuses three Protobuf messages for the three events of a routine run, which saves a dozen allocations per run. A returned message is valid until the next call.</summary>
 internal sealed class FireEvents
 {
     private Proto.JobEvent? planned;
     private Proto.JobEvent? finished;
     private Proto.JobEvent? ended;
 
-    // The first of each kind is written as any event is, and brings along all that the patterns hold equal.
+    // The first event of each kind is mapped normally, which sets the fields that the patterns hold constant.
     public Proto.JobEvent ToProto(JobEvent fact) => fact switch
     {
         JobEvent.ExecutionPlanned { Trigger: Trigger.Schedule, Attempts.Length: 1, Forced: false, Overrides: null, By: "", InPlaceOf: null } e

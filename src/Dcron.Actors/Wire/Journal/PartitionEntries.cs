@@ -8,11 +8,7 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>
-/// The bytes of a partition's journal entries and snapshots: their Protobuf messages, written event by event and job by job, so that no second
-/// copy of thousands of them is ever there. Those of a busy partition are compressed, behind a zero byte: no message begins with that, so a
-/// release that does not know it refuses them.
-/// </summary>
+/// <summary>Serializes a partition's journal entries and snapshots event by event and job by job, to avoid a second copy of thousands of them in memory. Large ones are compressed and prefixed with a zero byte. No Protobuf message starts with zero, so a release without compression rejects them.</summary>
 internal static class PartitionEntries
 {
     public const int CompressFromEvents = 200;
@@ -21,7 +17,7 @@ internal static class PartitionEntries
 
     private const byte Compressed = 0;
 
-    // The zero, and the length of it all: zlib reads a stream that is cut short as a shorter one.
+    // The marker and the total length. The length detects truncation, which zlib reads as a shorter stream.
     private const int Head = 1 + sizeof(int);
 
     private static readonly ZLibCompressionOptions Quickly = new() { CompressionLevel = 2 };
@@ -32,7 +28,7 @@ internal static class PartitionEntries
     public static WireType Snapshots(string manifest) => new(
         manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
-    /// <summary>The entry as it may be written now.</summary>
+    /// <summary>Disables compression for a large entry if the store's format does not allow it yet.</summary>
     public static PartitionEvents Through(this PartitionEvents entry, FormatGate? gate) =>
         IsLarge(entry) && gate?.TryPass(StoreFormat.V2) == false ? entry with { StaysPlain = true } : entry;
 
@@ -81,7 +77,7 @@ internal static class PartitionEntries
         return Proto.PartitionEvents.Parser.ParseFrom(input).ToCore();
     }
 
-    // Read as one message, a million jobs leave 1.2 GB of garbage in the oldest generation.
+    // Reads job by job: parsing a million jobs as one message leaves 1.2 GB of garbage in generation 2.
     private static PartitionSnapshot ReadSnapshot(byte[] bytes)
     {
         using var input = Open(bytes);
