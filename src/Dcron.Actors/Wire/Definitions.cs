@@ -45,9 +45,11 @@ internal static partial class WireMapper
 
     private static Proto.After? Parents(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
 
-    private static Schedule ScheduleOf(Proto.JobDefinition job) => job.After is { } after
-        ? new AfterSchedule(after.Jobs.Read(Job), Known((AfterOn)(int)after.On), Known((AfterJoin)(int)after.Join))
-        : ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, Job(job.Name));
+    private static Schedule ScheduleOf(Proto.JobDefinition job)
+    {
+        if (job.After is { } after) return new AfterSchedule(after.Jobs.Read(Job), Known((AfterOn)(int)after.On), Known((AfterJoin)(int)after.Join));
+        return ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, Job(job.Name));
+    }
 
     public static partial Proto.After ToProto(this AfterSchedule model);
     public static partial Proto.Expectations ToProto(this Expectations model);
@@ -151,8 +153,14 @@ internal static partial class WireMapper
     [UserMapping(Default = false)]
     private static partial HttpWork Plain(Proto.HttpWork proto);
 
-    private static HttpTls ToCore(Proto.HttpTls? tls) => new(
-        Require(tls).SkipVerify, tls.HasCaFile ? tls.CaFile : null, tls.HasCertificateFile ? tls.CertificateFile : null, tls.HasKeyFile ? tls.KeyFile : null);
+    private static HttpTls ToCore(Proto.HttpTls? tls)
+    {
+        Require(tls);
+        var caFile = tls.HasCaFile ? tls.CaFile : null;
+        var certificateFile = tls.HasCertificateFile ? tls.CertificateFile : null;
+        var keyFile = tls.HasKeyFile ? tls.KeyFile : null;
+        return new(tls.SkipVerify, caFile, certificateFile, keyFile);
+    }
 
     private static Proto.OverlapPolicy Convert(OverlapPolicy word) => (Proto.OverlapPolicy)(int)Known(word);
     private static OverlapPolicy Convert(Proto.OverlapPolicy word) => Known((OverlapPolicy)(int)word);

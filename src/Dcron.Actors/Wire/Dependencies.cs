@@ -24,13 +24,13 @@ internal static partial class WireMapper
         return proto;
     }
 
-    public static DependencyInbox ToCore(this Proto.Following? inbox) => inbox is null
-        ? DependencyInbox.None
-        : new DependencyInbox(
-            inbox.Joins.Read(ToCore),
-            inbox.Heard.Read(ToCore),
-            inbox.HasFloorAt ? Instant(inbox.FloorAt) : DateTimeOffset.MinValue,
-            inbox.HasPlannedThroughAt ? Instant(inbox.PlannedThroughAt) : DateTimeOffset.MinValue) { Missed = inbox.Missed.Read(ToCore) };
+    public static DependencyInbox ToCore(this Proto.Following? inbox)
+    {
+        if (inbox is null) return DependencyInbox.None;
+        var floor = inbox.HasFloorAt ? Instant(inbox.FloorAt) : DateTimeOffset.MinValue;
+        var plannedThrough = inbox.HasPlannedThroughAt ? Instant(inbox.PlannedThroughAt) : DateTimeOffset.MinValue;
+        return new DependencyInbox(inbox.Joins.Read(ToCore), inbox.Heard.Read(ToCore), floor, plannedThrough) { Missed = inbox.Missed.Read(ToCore) };
+    }
 
     public static Proto.Telling? ToProto(this ParentOutbox outbox) => outbox == ParentOutbox.None ? null : Plain(outbox);
 

@@ -94,9 +94,11 @@ internal static partial class WireMapper
         return proto;
     }
 
-    public static Roster ToCore(this Proto.Roster? roster) => roster is null
-        ? Roster.None
-        : new Roster(roster.Changes.Read(ToCore), roster.HasKnownSinceAt ? Instant(roster.KnownSinceAt) : DateTimeOffset.MinValue);
+    public static Roster ToCore(this Proto.Roster? roster)
+    {
+        if (roster is null) return Roster.None;
+        return new Roster(roster.Changes.Read(ToCore), roster.HasKnownSinceAt ? Instant(roster.KnownSinceAt) : DateTimeOffset.MinValue);
+    }
 
     public static partial Proto.RosterChange ToProto(this RosterChange model);
     public static partial RosterChange ToCore(this Proto.RosterChange proto);
