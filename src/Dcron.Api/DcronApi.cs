@@ -27,7 +27,7 @@ public static class DcronApi
         services.AddRouting();
         services.AddClientLimit();
         services.Configure<KestrelServerOptions>(kestrel => kestrel.AddServerHeader = false);
-        // One line a request at Information would cost more than the request.
+        // Logging each request at Information would cost more than the request itself.
         services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning));
         return services;
     }

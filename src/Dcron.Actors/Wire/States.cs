@@ -187,15 +187,14 @@ internal static partial class WireMapper
         return new(record.Tally.ToCore(), last, recent) { ConsecutiveFailures = ReadFailures(record.ConsecutiveFailures, last, recent) };
     }
 
-    // Written only where the kept outcomes do not show it, so data of earlier releases is read the same way. A mark or a resume resets the count
-    // without adding an outcome, which is written as -1.
+    // 0 means that the count follows from the stored outcomes, as in data of older releases. -1 means that a mark or a resume has reset it without adding an outcome.
     private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
         failures == FailureStreak.Of(last, recent) ? 0 : failures > 0 ? failures : -1;
 
     private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
         stored == 0 ? FailureStreak.Of(last, recent) : Math.Max(stored, 0);
 
-    // Nothing counted is left out: most of a hundred thousand jobs may never have run.
+    // Empty counters are omitted, because most jobs of a large cluster may never have run.
     public static Proto.Tally? ToProto(this Counters counters)
     {
         if (counters == Counters.None) return null;

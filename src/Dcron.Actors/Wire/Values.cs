@@ -11,7 +11,7 @@ using Riok.Mapperly.Abstractions;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>The small values of the model as they are written: instants, durations, identities, words.</summary>
+/// <summary>Wire conversions for simple values: instants, durations, IDs and enums.</summary>
 internal static class Values
 {
     public static long Millis(DateTimeOffset instant) => instant.ToUnixTimeMilliseconds();
@@ -24,7 +24,7 @@ internal static class Values
 
     public static TimeSpan Duration(long millis) => new(checked(millis * TimeSpan.TicksPerMillisecond));
 
-    /// <summary>A due time is part of an identity, so one that would be cut is refused.</summary>
+    /// <summary>Rejects fractional seconds instead of truncating them, because a due time is part of an ID.</summary>
     [UserMapping(Ignore = true)]
     public static long Due(DateTimeOffset due) =>
         due.UtcTicks % TimeSpan.TicksPerSecond == 0
@@ -61,14 +61,14 @@ internal static class Values
 
     public static AttemptState State(string word) => AttemptStates.Of(word) ?? throw Unknown("State of an attempt", word);
 
-    /// <summary>A number that this version has no word for comes from a newer one, or from a fault; guessing would be worse than stopping.</summary>
+    /// <summary>Rejects an undefined enum value. It comes from a newer version or from corruption, and guessing would be worse than failing.</summary>
     public static T Known<T>(T word) where T : struct, Enum =>
         Enum.IsDefined(word) ? word : throw new SerializationException($"{typeof(T).Name} {word:D} is not known to this version of Dcron.");
 
     public static SerializationException Unknown(string what, object kind) =>
         new($"{what} of kind {kind} is not known to this version of Dcron.");
 
-    /// <summary>In proto3 a message left out is null; one that the model cannot do without is a fault of the sender.</summary>
+    /// <summary>Rejects a missing required message, which proto3 reads as null.</summary>
     public static T Require<T>([NotNull] T? part) where T : class => part ?? throw new SerializationException($"A message lacks its {typeof(T).Name}.");
 
     public static ImmutableArray<TCore> Read<TProto, TCore>(this RepeatedField<TProto> items, Func<TProto, TCore> read)
@@ -87,7 +87,7 @@ internal static class Values
         return array;
     }
 
-    // Mapperly takes the types that protoc generates for nullable, and uses a method only if its signature says the same.
+    // Mapperly treats the types that protoc generates as nullable, and uses a method only if its signature matches.
     public static ImmutableSortedDictionary<string, string> Read(this MapField<string?, string?> map) =>
         map.Count == 0 ? ImmutableSortedDictionary<string, string>.Empty : ImmutableSortedDictionary.CreateRange<string, string>(map!);
 

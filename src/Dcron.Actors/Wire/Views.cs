@@ -81,7 +81,7 @@ internal static partial class WireMapper
 
     private static partial Proto.JobProblem ToProto(JobProblem model);
 
-    /// <summary>As the scheduler tells of it.</summary>
+    /// <summary>Maps an open execution as the scheduler reports it.</summary>
     public static Proto.OpenExecutionView ToProto(this ExecutionView view, JobId within)
     {
         var job = view.Id.Job;

@@ -10,10 +10,7 @@ namespace Dcron.Actors.Wire;
 /// Converts between the model and its protobuf messages. Mapperly generates each <c>partial</c> method, and the nested messages that have no
 /// method, by matching names; a target member without a source fails the build. Null leaves an <c>optional</c> field absent.
 /// </summary>
-/// <remarks>
-/// Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read by hand, or by a generated <c>Plain</c> method
-/// whose result is corrected with <c>with</c>. Messages whose identities leave out the job's name are mapped by hand too.
-/// </remarks>
+/// <remarks>Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read manually, or by a generated <c>Plain</c> method whose result is corrected with <c>with</c>. Messages whose IDs omit the job's name are mapped manually too.</remarks>
 [Mapper(
     AllowNullPropertyAssignment = false,
     RequiredMappingStrategy = RequiredMappingStrategy.Target,
@@ -36,7 +33,7 @@ internal static partial class WireMapper
         return new ExecutionId(Job(id.Job, within), DueTime(id.Due), id.Suffix);
     }
 
-    // For members that may be null: Mapperly does not use a method for them that accepts null.
+    // For nullable members, because Mapperly does not use a method that accepts null for them.
     private static ExecutionId Present(Proto.ExecutionId id) => id.ToCore();
 
     public static Proto.AttemptId ToProto(this AttemptId id) => id.ToProto(default);

@@ -19,10 +19,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Which role a certificate needs to send each type of <see cref="WireTable"/>; a base type stands for all of its kind that are not named as the
-/// schedulers' alone. A scheduler node may send them all: it passes on what others ask.
-/// </summary>
+/// <summary>The certificate role required to send each type of <see cref="WireTable"/>. A base type covers its subtypes, except those listed as scheduler-only. A scheduler node may send every type, because it forwards other nodes' requests.</summary>
 internal static class WireSenders
 {
     private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport), typeof(MemberReloaded)];
@@ -47,7 +44,7 @@ internal static class WireSenders
 
     private static readonly Type[] OfSchedulersAlone =
     [
-        // Orders and news.
+        // Orders and updates.
         typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsUpdate),
         typeof(UpdateBatch), typeof(TokensUpdate), typeof(TokenCommand.Adopt), typeof(CrontabOrders),
 
@@ -60,21 +57,21 @@ internal static class WireSenders
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
         typeof(ChangeAnswer), typeof(SummaryRead),
 
-        // Who belongs to the cluster.
+        // Trust and the executor registry.
         typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustState),
         typeof(RegistryChange), typeof(RegistryUpdate), typeof(ConnectionsReport), typeof(GatewayView), typeof(LinkAdmitted), typeof(LinkRefused),
 
         // Managed channels.
         typeof(ChannelsUpdate), typeof(ChannelAnswer), typeof(ChannelEntry),
 
-        // What is stored.
+        // Persisted types.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(ClusterStateSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
         typeof(ChangeEntry), typeof(ChangeSnapshot),
         typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
         typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry), typeof(AlertEntry),
     ];
 
-    /// <summary>Any one of the roles will do. None: the type is in no list.</summary>
+    /// <summary>Any one of a type's roles is sufficient. Empty if the type is in no list.</summary>
     public static readonly FrozenDictionary<Type, string[]> Roles = WireTable.Rows.ToFrozenDictionary(row => row.Type, row => RolesOf(row.Type));
 
     private static string[] RolesOf(Type type)

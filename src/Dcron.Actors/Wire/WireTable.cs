@@ -4,16 +4,13 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>One type that may cross a node or enter the journal: its name there, and how it is written and read.</summary>
+/// <summary>A type that may be sent between nodes or persisted, with its manifest and its serialization functions.</summary>
 internal sealed record WireType(string Manifest, Type Type, Func<object, byte[]> Write, Func<byte[], object> Read)
 {
     public static bool IsMalformed(Exception e) => e is Google.Protobuf.InvalidProtocolBufferException or System.Runtime.Serialization.SerializationException;
 }
 
-/// <summary>
-/// Every type that may cross a node or enter the journal. What is not here is refused. A manifest is never changed, and never used again
-/// for another type. Job events, orders, reports and updates travel only inside their batches.
-/// </summary>
+/// <summary>Every type that may be sent between nodes or persisted. All others are rejected. Never change a manifest or reuse it for another type. Job events, orders, reports and updates are sent only inside their batches.</summary>
 internal static class WireTable
 {
     public static readonly ImmutableArray<WireType> Rows = ListRows();
@@ -22,7 +19,7 @@ internal static class WireTable
 
     public static readonly FrozenDictionary<string, WireType> ByManifest = Rows.ToFrozenDictionary(row => row.Manifest);
 
-    // Analyzers would have the compiler bind a field's initializer again for each of its rows, which takes more than a minute.
+    // A method, because with analyzers the compiler binds a field initializer again for each row, which takes over a minute.
     private static ImmutableArray<WireType> ListRows() =>
     [
         // The journal and its snapshots.
@@ -49,7 +46,7 @@ internal static class WireTable
         Row("cto", WireMapper.ToProto, Proto.CrontabOrders.Parser, WireMapper.ToCore),
         Row("pu", WireMapper.ToProto, Proto.Pulse.Parser, WireMapper.ToCore),
 
-        // Among the crash watches.
+        // Between crash detectors.
         Row("cw", WireMapper.ToProto, Proto.PortRefused.Parser, WireMapper.ToCore),
 
         // Scheduler to watchdogs.
@@ -81,7 +78,7 @@ internal static class WireTable
         Row("hha", WireMapper.ToProto, Proto.AskHistoryHealth.Parser, WireMapper.ToCore),
         Row("hhh", WireMapper.ToProto, Proto.HistoryHealth.Parser, WireMapper.ToCore),
 
-        // What an attempt writes.
+        // Live output.
         Row("oq", WireMapper.ToProto, Proto.AskOutput.Parser, WireMapper.ToCore),
         Row("oa", WireMapper.ToProto, Proto.OutputRead.Parser, WireMapper.ToCore),
 
@@ -104,13 +101,13 @@ internal static class WireTable
         Row("rf", WireMapper.ToProto, Proto.Refused.Parser, WireMapper.ToCore),
         Row("jx", WireMapper.ToProto, Proto.JobDiffers.Parser, WireMapper.ToCore),
 
-        // Pauses of a label's jobs and of all.
+        // Label and global pauses.
         Row("plr", WireMapper.ToProto, Proto.PauseRules.Parser, WireMapper.ToCore),
         Row("pls", WireMapper.ToProto, Proto.SetPause.Parser, WireMapper.ToCore),
         Row("pll", WireMapper.ToProto, Proto.LiftPause.Parser, WireMapper.ToCore),
         Row("pla", WireMapper.ToProto, Proto.PauseAnswer.Parser, WireMapper.ToCore),
 
-        // Nodes taken out of work, and what a node has to do.
+        // Drains, and a node's attempts.
         Row("nl", WireMapper.ToProto, Proto.Drains.Parser, WireMapper.ToCore),
         Row("nd", WireMapper.ToProto, Proto.DrainNode.Parser, WireMapper.ToCore),
         Row("nu", WireMapper.ToProto, Proto.UndrainNode.Parser, WireMapper.ToCore),
@@ -126,7 +123,7 @@ internal static class WireTable
         Row("ny", WireMapper.ToProto, Proto.Departing.Parser, WireMapper.ToCore),
         Row("nz", WireMapper.ToProto, Proto.DownNodes.Parser, WireMapper.ToCore),
 
-        // Who belongs.
+        // Membership.
         Row("mq", WireMapper.ToProto, Proto.AskMembership.Parser, WireMapper.ToCore),
         Row("ms", WireMapper.ToProto, Proto.MembershipSaid.Parser, WireMapper.ToCore),
 
@@ -203,7 +200,7 @@ internal static class WireTable
         Row("bkt", WireMapper.ToProto, Proto.BackupPage.Parser, WireMapper.ToTokenRestore),
         Row("bka", WireMapper.ToProto, Proto.BackupPage.Parser, WireMapper.ToIncidentRestore),
 
-        // The audit.
+        // The audit log.
         Row("auw", WireMapper.ToProto, Proto.WriteAudit.Parser, WireMapper.ToCore),
         Row("aur", WireMapper.ToProto, Proto.ReadAudit.Parser, WireMapper.ToCore),
         Row("aua", WireMapper.ToProto, Proto.AuditAnswer.Parser, WireMapper.ToCore),
@@ -233,7 +230,7 @@ internal static class WireTable
         Row("kl", WireMapper.ToProto, Proto.ListCalendars.Parser, WireMapper.ToCore),
         Row("km", WireMapper.ToProto, Proto.CalendarsListed.Parser, WireMapper.ToCore),
 
-        // Who belongs to the cluster.
+        // Trust and certificates.
         Row("trb", WireMapper.ToProto, Proto.TrustBook.Parser, WireMapper.ToCore),
         Row("trc", WireMapper.ToProto, Proto.ClusterTrust.Parser, WireMapper.ToCore),
         Row("trr", WireMapper.ToProto, Proto.TrustReport.Parser, WireMapper.ToCore),

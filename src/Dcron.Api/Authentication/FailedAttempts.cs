@@ -3,14 +3,14 @@ using System.Net.Sockets;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Counts how often an address has shown something that does not count. Not by name: anybody could lock anybody out.</summary>
+/// <summary>Counts failed authentication attempts per IP address. Counting per name would let anyone lock out any user.</summary>
 public sealed class FailedAttempts(TimeProvider clock)
 {
     public const int Most = 10;
 
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
-    // Beyond these all further addresses are counted as one.
+    // Addresses beyond this limit share one counter.
     private const int MaxAddresses = 10_000;
 
     private readonly Lock gate = new();
@@ -36,7 +36,7 @@ public sealed class FailedAttempts(TimeProvider clock)
     {
         while (oldest.TryPeek(out var first) && clock.GetElapsedTime(first.Since) >= Window) counts.Remove(oldest.Dequeue().Address);
         var address = RequestAuthentication.AddressOf(http);
-        // One machine has a whole /64.
+        // Count by /64, because one IPv6 host typically controls a whole prefix.
         if (address.AddressFamily == AddressFamily.InterNetworkV6) address = new IPAddress([.. address.GetAddressBytes()[..8], .. new byte[8]]);
         return counts.Count < MaxAddresses || counts.ContainsKey(address) ? address : IPAddress.None;
     }

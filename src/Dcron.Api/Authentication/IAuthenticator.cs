@@ -2,7 +2,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>What has come of something that a request showed: a caller, or why it does not count.</summary>
+/// <summary>The result of checking a request's credentials: a caller, or the reason for rejection.</summary>
 public sealed record AuthenticationResult(Caller? Caller, string? Refusal)
 {
     public static AuthenticationResult Of(Caller caller) => new(caller, null);
@@ -10,12 +10,12 @@ public sealed record AuthenticationResult(Caller? Caller, string? Refusal)
     public static AuthenticationResult Refused(string why) => new(null, why);
 }
 
-/// <summary>A way to show who one is, beside a token in a header. They are asked in the order in which they were added to the services.</summary>
+/// <summary>An authentication method other than a token in a header. Authenticators are tried in registration order.</summary>
 public interface IAuthenticator
 {
-    /// <summary>Null: the request shows nothing of this kind.</summary>
+    /// <summary>Returns null if the request has no credentials of this kind.</summary>
     ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http);
 
-    /// <summary>May answer a request without a caller, as by sending a browser to the sign-in. False: it has not.</summary>
+    /// <summary>May respond to an unauthenticated request, for example by redirecting to the sign-in page. Returns whether it did.</summary>
     bool Challenge(HttpContext http) => false;
 }

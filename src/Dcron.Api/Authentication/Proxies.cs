@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Takes a caller's address and scheme from the proxies of <c>dcron.http.proxies</c>, before anything else looks at a request.</summary>
+/// <summary>Applies the forwarded client address and scheme from the proxies of <c>dcron.http.proxies</c>, before all other middleware.</summary>
 internal sealed class Proxies(AccessSettings settings) : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
-        // With no proxy named, the middleware would believe everybody.
+        // Without any known proxy, the middleware would trust every client.
         if (!settings.Proxies.IsEmpty) app.UseForwardedHeaders(Options());
         next(app);
     };
@@ -16,7 +16,7 @@ internal sealed class Proxies(AccessSettings settings) : IStartupFilter
     private ForwardedHeadersOptions Options()
     {
         var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto, ForwardLimit = null };
-        // They begin with loopback, where every job is.
+        // The defaults trust loopback, from which any job could connect.
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
         foreach (var network in settings.Proxies) options.KnownIPNetworks.Add(network);

@@ -7,8 +7,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Finds out who a request is of.</summary>
-/// <param name="intake">Null: this node takes in no tokens from files.</param>
+/// <summary>Authenticates requests.</summary>
+/// <param name="intake">Null if this node does not import tokens from files.</param>
 public sealed class RequestAuthentication(
     AccessSettings settings, TokenCopy tokens, ITokenClient keeper, FailedAttempts failed, TimeProvider clock, AdminTokenIntake? intake = null)
 {
@@ -24,13 +24,13 @@ public sealed class RequestAuthentication(
         return proof;
     }
 
-    /// <exception cref="SchedulerUnavailableException">This node cannot tell, and no scheduler answers.</exception>
+    /// <exception cref="SchedulerUnavailableException">The token cannot be verified locally, and no scheduler responds.</exception>
     public async ValueTask<AuthenticationResult> CheckTokenAsync(HttpContext http, string text)
     {
         if (!Token.TryParse(text, out var shown, out var problem)) return AuthenticationResult.Refused(problem);
         if (shown.Kind == Token.Join)
             return AuthenticationResult.Refused("This invitation is valid only for 'dcrond join'. Create an API token with 'dcron token create'.");
-        // It may be newer than this node's copy. Whoever guesses does not get to keep the keeper busy.
+        // The token may be newer than this node's copy. Blocked addresses trigger no refresh, so that guessing cannot overload the token actor.
         if (!tokens.IsGood || (tokens.Book.Find(shown.Id) is null && !failed.IsBlocked(http)))
         {
             if (intake is not null) await intake.TakeInAsync(shown.Id, http.RequestAborted);

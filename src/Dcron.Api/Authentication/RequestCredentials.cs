@@ -4,12 +4,12 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Where a request has its token. Never in its address, which logs and browsers keep.</summary>
+/// <summary>Reads the token from a request's headers. Never from the URL, which logs and browsers retain.</summary>
 internal static class RequestCredentials
 {
     public const string DkronHeader = "X-Dkron-Token";
 
-    /// <summary>Null: in no header. Of two, a token of Dcron goes first: the other may be meant for a proxy.</summary>
+    /// <summary>Null if no header has one. A Dcron token takes precedence, because the other header may be meant for a proxy.</summary>
     public static string? Of(HttpRequest request)
     {
         string?[] shown = [InAuthorization(request.Headers.Authorization.ToString()), request.Headers[DkronHeader].ToString().Trim()];

@@ -7,13 +7,13 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Holds each request to the right of its route, before a byte of its body is read. It stands behind every routing: Dkron's API has its own.</summary>
+/// <summary>Checks each request against its route's permission before the body is read. It runs after each routing step, since the Dkron API has its own.</summary>
 internal static class RouteGuard
 {
-    /// <exception cref="RefusalException">Each API answers it in its own way.</exception>
+    /// <exception cref="RefusalException">Access is denied. Each API formats the error in its own way.</exception>
     public static async Task AdmitAsync(HttpContext http, RequestDelegate next)
     {
-        // What is no route is answered by 404 or 405, and does nothing.
+        // A request without a route is harmless: it gets 404 or 405.
         if (http.GetEndpoint() is not RouteEndpoint route || route.Metadata.GetMetadata<IAdmission>() is { Right: null })
         {
             await next(http);
@@ -45,7 +45,7 @@ internal static class RouteGuard
 
         var right = route.Metadata.GetMetadata<IAdmission>()?.Right ?? throw access.Refuse(asked, "Access denied: this route declares no permission.");
         access.Demand(right, asked);
-        // Streams are the routes that are not counted. They are cut, so that nobody takes the end for that of what they read.
+        // Routes without rate limiting are streams. Abort them when access ends, so that the client does not mistake that for the end of the data.
         await using var cut = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null ? default : access.Ended.Register(http.Abort);
         await next(http);
     }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Api.Description;
 
-/// <summary>The OpenAPI 3.1 document of the native API, made of what stands beside each endpoint's mapping and of the schemas in the folder <c>Schemas</c>.</summary>
+/// <summary>The OpenAPI 3.1 document of the native API, built from the endpoint descriptions and the schemas in the <c>Schemas</c> directory.</summary>
 internal static class ApiDocument
 {
     private const string ProblemType = "application/problem+json";
@@ -20,7 +20,7 @@ internal static class ApiDocument
         (RFC 9457) with a stable `type`. Later releases may add fields to responses, so clients should ignore fields that they do not recognize.
         """;
 
-    /// <param name="prefix">What a proxy puts before every path; empty: nothing.</param>
+    /// <param name="prefix">The path prefix that a proxy adds. Empty if there is none.</param>
     public static byte[] Write(IEnumerable<Endpoint> endpoints, string prefix)
     {
         var paths = new JsonObject();
@@ -28,7 +28,7 @@ internal static class ApiDocument
         {
             if (endpoint.Metadata.GetMetadata<EndpointDescription>() is not { } description) continue;
             var path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/');
-            // A GET that takes HEAD as well is told once.
+            // A GET route that also accepts HEAD is documented once.
             var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
             if (!paths.ContainsKey(path)) paths[path] = new JsonObject();
             paths[path]![method.ToLowerInvariant()] = Operation(path, method, description, endpoint.Metadata.GetMetadata<IAdmission>()?.Right);
@@ -88,7 +88,7 @@ internal static class ApiDocument
         var content = new JsonObject();
         foreach (var body in bodies)
         {
-            // What a client sends is read strictly; what it is sent may grow.
+            // Request bodies are validated strictly, whereas responses may gain fields.
             var schema = ApiSchemas.Refer(body.Schema);
             schema["unevaluatedProperties"] = false;
             var examples = new JsonObject();
@@ -108,7 +108,7 @@ internal static class ApiDocument
             var example = ApiSchemas.ExamplesOf(answer.Schema).FirstOrDefault();
             var content = new JsonObject { ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.Refer(answer.Schema) };
             if (example is not null) content["example"] = answer.Many ? new JsonObject { ["items"] = new JsonArray(example), ["next"] = null } : example;
-            // One status may come in several types.
+            // One status may have several content types.
             if (responses[status.ToString()] is { } before) before["content"]![answer.Type] = content;
             else responses[status.ToString()] = new JsonObject { ["description"] = when ?? ReasonPhrases.GetReasonPhrase(status), ["content"] = new JsonObject { [answer.Type] = content } };
         }
@@ -162,10 +162,10 @@ internal static class ApiDocument
         ["value"] = new JsonObject { ["type"] = kind.Type, ["title"] = kind.Title, ["status"] = kind.Status, ["detail"] = kind.Meaning },
     })));
 
-    /// <summary>A line ends where the page of the reader wants it to; an empty one parts paragraphs.</summary>
+    /// <summary>Joins the lines of each paragraph. Blank lines separate paragraphs.</summary>
     private static string Flow(string text) =>
         string.Join("\n\n", text.ReplaceLineEndings("\n").Split("\n\n").Select(paragraph => paragraph.Replace('\n', ' ')));
 
-    /// <summary><c>runJob</c> as <c>Run job</c>.</summary>
+    /// <summary>Converts <c>runJob</c> to <c>Run job</c>.</summary>
     private static string Words(string id) => char.ToUpperInvariant(id[0]) + string.Concat(id.Skip(1).Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
 }

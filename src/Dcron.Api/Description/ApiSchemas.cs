@@ -2,10 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// The named schemas of the OpenAPI document. Those of responses are generated. The files in the folder <c>Schemas</c> have those of requests, of
-/// plain text and of shared values, and the examples of the generated ones.
-/// </summary>
+/// <summary>The named schemas of the OpenAPI document. Response schemas are generated. The files in the <c>Schemas</c> directory hold the schemas of requests, plain text and shared values, and the examples for the generated ones.</summary>
 internal static class ApiSchemas
 {
     private const string Folder = "Dcron.Api.Description.Schemas.";
@@ -29,7 +26,7 @@ internal static class ApiSchemas
         return found["examples"] is JsonArray examples ? examples.Select(example => example!.DeepClone()) : [];
     }
 
-    // A schema can only add to what another requires, so that of a document without work is made of the other's parts.
+    // Built from a copy of the job document's schema, because a schema that references another cannot relax its required fields.
     private static JsonObject PreviewRequest(JsonObject document)
     {
         document["description"] = "A job document in which `name` and `work` are optional.";

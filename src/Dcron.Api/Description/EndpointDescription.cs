@@ -3,24 +3,20 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// What the API's document says of one endpoint; written beside its mapping. What holds for every endpoint (its path's names, unknown
-/// parameters, an absent scheduler, a body that cannot be read) is said by <see cref="ApiDocument"/>.
-/// </summary>
-/// <param name="Id">The name by which generated clients call it, such as <c>runJob</c>. Never changed.</param>
+/// <summary>The OpenAPI description of one endpoint, declared next to its mapping. <see cref="ApiDocument"/> adds the parts common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or an unreadable body.</summary>
+/// <param name="Id">The operation ID that generated clients use, such as <c>runJob</c>. Never change it.</param>
 /// <param name="Text">One or a few sentences.</param>
 internal sealed record EndpointDescription(string Id, string Text)
 {
     public List<Parameter> Parameters { get; } = [];
 
-    /// <summary>The same content in other types, if there are several.</summary>
+    /// <summary>The request body, once per content type.</summary>
     public List<Content> Bodies { get; } = [];
 
     public bool NeedsBody { get; private set; }
 
     public List<(int Status, string? When, Content Content)> Successes { get; } = [];
 
-    /// <summary>Answers without a body.</summary>
     public List<(int Status, string When)> Silences { get; } = [];
 
     public List<ProblemKind> Problems { get; } = [];
@@ -31,7 +27,7 @@ internal sealed record EndpointDescription(string Id, string Text)
         return this;
     }
 
-    /// <param name="schema">The name of a schema in the folder <c>Schemas</c>, whose examples are those of the body.</param>
+    /// <param name="schema">The name of a schema in the <c>Schemas</c> directory, which also provides the body's examples.</param>
     public EndpointDescription Body(string schema, string type = JsonAnswer.ContentType, bool many = false)
     {
         Bodies.Add(new Content(type, schema, many));
@@ -39,36 +35,34 @@ internal sealed record EndpointDescription(string Id, string Text)
         return this;
     }
 
-    /// <summary>A body that may be left out.</summary>
     public EndpointDescription MayHaveBody(string schema)
     {
         Bodies.Add(new Content(JsonAnswer.ContentType, schema));
         return this;
     }
 
-    /// <param name="when">What this status says; null: success, plainly.</param>
+    /// <param name="when">The description of the status. If null, the standard reason phrase is used.</param>
     public EndpointDescription Answers(int status, string schema, string? when = null, string type = JsonAnswer.ContentType)
     {
         Successes.Add((status, when, new Content(type, schema)));
         return this;
     }
 
-    /// <summary>Answers by the status alone.</summary>
     public EndpointDescription AnswersNothing(int status, string when)
     {
         Silences.Add((status, when));
         return this;
     }
 
-    /// <summary>Answers <c>{"items": [...], "next": ...}</c>.</summary>
-    /// <param name="schema">That of one item.</param>
+    /// <summary>Declares a response of the form <c>{"items": [...], "next": ...}</c>.</summary>
+    /// <param name="schema">The schema of one item.</param>
     public EndpointDescription AnswersList(string schema)
     {
         Successes.Add((StatusCodes.Status200OK, null, new Content(JsonAnswer.ContentType, schema, Many: true)));
         return this;
     }
 
-    /// <summary>Problems beside those that every endpoint may have.</summary>
+    /// <summary>Declares problems in addition to those that every endpoint may return.</summary>
     public EndpointDescription Refuses(params ProblemKind[] problems)
     {
         Problems.AddRange(problems);
@@ -76,13 +70,13 @@ internal sealed record EndpointDescription(string Id, string Text)
     }
 }
 
-/// <summary>What a body holds.</summary>
-/// <param name="Many">A list of it: of answers with <c>next</c>, of requests a plain array.</param>
+/// <summary>The content type and schema of a body.</summary>
+/// <param name="Many">Whether the body is a list: a page with <c>next</c> in a response, or a plain array in a request.</param>
 internal sealed record Content(string Type, string Schema, bool Many = false);
 
 internal static class DescribedEndpoints
 {
-    /// <summary>Begins the description of an endpoint; what it answers, takes and refuses follows.</summary>
+    /// <summary>Starts an endpoint's description. Chain its parameters, responses and problems to the result.</summary>
     public static EndpointDescription Describe(this IEndpointConventionBuilder endpoint, string id, string text)
     {
         var description = new EndpointDescription(id, text);

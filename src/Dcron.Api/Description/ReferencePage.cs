@@ -4,7 +4,7 @@ using Scalar.AspNetCore;
 
 namespace Dcron.Api.Description;
 
-/// <summary>The API's document as a page for people, at <c>/docs</c>. All of it comes from this node: many have no way to the internet.</summary>
+/// <summary>Serves the API reference page at <c>/docs</c>. All assets come from this node, because many have no internet access.</summary>
 internal static class ReferencePage
 {
     public static void Map(IEndpointRouteBuilder app) => app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription().Open();
@@ -21,7 +21,7 @@ internal static class ReferencePage
         page.Mcp = new ScalarMcpOptions { Disabled = true };
         page.Nonce = RandomNumberGenerator.GetHexString(32);
 
-        // The options keep the page from asking other hosts; this keeps the browser from it, whatever a later version would like to load.
+        // The options stop the page from contacting other hosts. The policy enforces that, even if a later version of the page tries.
         http.Response.Headers.ContentSecurityPolicy =
             $"default-src 'none'; script-src 'self' 'nonce-{page.Nonce}'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; font-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     }
