@@ -188,8 +188,11 @@ internal static partial class WireMapper
     }
 
     // 0 means that the count follows from the stored outcomes, as in data of older releases. -1 means that a mark or a resume has reset it without adding an outcome.
-    private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
-        failures == FailureStreak.Of(last, recent) ? 0 : failures > 0 ? failures : -1;
+    private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent)
+    {
+        if (failures == FailureStreak.Of(last, recent)) return 0;
+        return failures > 0 ? failures : -1;
+    }
 
     private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
         stored == 0 ? FailureStreak.Of(last, recent) : Math.Max(stored, 0);
@@ -212,15 +215,17 @@ internal static partial class WireMapper
         return proto;
     }
 
-    public static Counters ToCore(this Proto.Tally? tally) => tally is null
-        ? Counters.None
-        : new Counters(tally.Succeeded, tally.Failed, Instant(tally.HasLastSuccess, tally.LastSuccess), Instant(tally.HasLastFailure, tally.LastFailure))
+    public static Counters ToCore(this Proto.Tally? tally)
+    {
+        if (tally is null) return Counters.None;
+        var lastSuccess = Instant(tally.HasLastSuccess, tally.LastSuccess);
+        var lastFailure = Instant(tally.HasLastFailure, tally.LastFailure);
+        TimeSpan? lastDuration = tally.HasLastDuration ? TimeSpan.FromMilliseconds(tally.LastDuration) : null;
+        return new Counters(tally.Succeeded, tally.Failed, lastSuccess, lastFailure)
         {
-            Durations = new Durations(
-                tally.HasLastDuration ? TimeSpan.FromMilliseconds(tally.LastDuration) : null,
-                TimeSpan.FromMilliseconds(tally.LongestDuration),
-                tally.DurationSamples),
+            Durations = new Durations(lastDuration, TimeSpan.FromMilliseconds(tally.LongestDuration), tally.DurationSamples),
         };
+    }
 
     public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job) =>
         new() { Execution = last.Execution.ToProto(job), Outcome = Word(last.Outcome), Reason = last.Reason, At = Millis(last.At) };

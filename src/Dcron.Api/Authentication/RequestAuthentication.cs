@@ -55,8 +55,10 @@ public sealed class RequestAuthentication(
 
     private static string DoorOf(PathString path)
     {
-        return Under("/api/ops") ? "ops" : Under("/v1") || Under("/debug") ? "dkron" : Under("/api") || Under("/metrics") ? "api" : "ui";
+        if (IsUnder("/api/ops")) return "ops";
+        if (IsUnder("/v1") || IsUnder("/debug")) return "dkron";
+        return IsUnder("/api") || IsUnder("/metrics") ? "api" : "ui";
 
-        bool Under(string prefix) => path.StartsWithSegments(prefix, StringComparison.OrdinalIgnoreCase);
+        bool IsUnder(string prefix) => path.StartsWithSegments(prefix, StringComparison.OrdinalIgnoreCase);
     }
 }
