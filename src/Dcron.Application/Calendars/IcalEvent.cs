@@ -6,29 +6,26 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>
-/// One event of an iCalendar file. Calendars write whole days in several ways: as dates (Google, Apple), from midnight to midnight in a
-/// zone (Outlook), or as such times in UTC. Here all of them become dates.
-/// </summary>
-/// <param name="line">Where it begins.</param>
-/// <param name="calendarZone">Whose midnight is meant by times in UTC; null: the file names none.</param>
+/// <summary>One event of an iCalendar file. Converts the different forms of all-day events to dates: plain dates (Google, Apple), midnight to midnight in a time zone (Outlook), or the same times in UTC.</summary>
+/// <param name="line">The line number at which the event begins.</param>
+/// <param name="calendarZone">The zone in which UTC times are checked for midnight. Null if the file names none.</param>
 internal sealed partial class IcalEvent(int line, string? calendarZone)
 {
     private readonly List<IcalLine> lines = [];
     private DateTimeZone? zone;
 
-    /// <summary>Events with the same id form a series, which is expanded as a whole. In hexadecimal, so the library cannot read two ids as one.</summary>
+    /// <summary>Events with the same UID form a series, which is expanded as a whole. Hex-encoded, so that the library cannot confuse two UIDs.</summary>
     public string Uid => Convert.ToHexString(Encoding.UTF8.GetBytes(Find("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{line}"));
 
-    /// <summary>Null: the event does not recur, or has not been written by <see cref="WriteWholeDays"/>.</summary>
+    /// <summary>Null if the event does not recur, or before <see cref="WriteWholeDays"/> has written it.</summary>
     public IcalRule? Rule { get; private set; }
 
     public bool Has(string name) => lines.Any(each => each.Name == name);
 
     public void Add(IcalLine added) => lines.Add(added);
 
-    /// <summary>Writes the event with dates alone; false where it does not last whole days.</summary>
-    /// <exception cref="IcalException">Something of it cannot be read.</exception>
+    /// <summary>Writes the event using only dates. Returns false if it is not an all-day event.</summary>
+    /// <exception cref="IcalException">The event is malformed.</exception>
     public bool WriteWholeDays(StringBuilder text)
     {
         var start = Find("DTSTART") ?? throw new IcalException(line, "the event has no start date (DTSTART)");
@@ -36,7 +33,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         var days = DaysOf(start);
         if (days is null && zone is not null)
         {
-            // Midnight in UTC is meant where it is not one in the calendar's zone.
+            // The times are not midnight in the calendar's zone, so try midnight UTC.
             zone = null;
             days = start.Value.EndsWith('Z') ? DaysOf(start) : null;
         }
@@ -90,12 +87,12 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         return first.AddDays((Number("w") * 7) + Number("d")).AddSeconds((Number("h") * 3600) + (Number("m") * 60) + Number("s"));
     }
 
-    // A period is told by its start.
+    // A period is represented by its start.
     private string DateIn(IcalLine of, string value)
     {
         var text = value.Split('/')[0].Trim();
         var time = TimeOf(of, text);
-        // Late in the evening in UTC it is the next day already east of it.
+        // The date of a UTC time depends on the zone: late evening in UTC is already the next day further east.
         if (text.EndsWith('Z') && zone is null && time.TimeOfDay != default && Find("DTSTART")?.Zone is { } unknown)
             throw new IcalException(of.Number, $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Of(unknown)}'");
         return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
@@ -112,7 +109,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
 
     private static bool IsDate(string value) => value.Length == 8;
 
-    // Outlook has the names that Windows gives to zones, Mozilla a path before the usual ones.
+    // Outlook uses Windows zone names, and Mozilla prefixes IANA names with a path.
     private static DateTimeZone? ZoneOf(string? name)
     {
         if (name is null) return null;

@@ -1,9 +1,6 @@
 namespace Dcron.Application.Calendars;
 
-/// <summary>
-/// The events of an iCalendar file. It has bounds, since the time of the library that expands them has none: that takes the square of how
-/// many rules one event has.
-/// </summary>
+/// <summary>Reads the events of an iCalendar file. It enforces size limits, because the library that expands them has no time limit and is quadratic in the number of rules per event.</summary>
 internal static class IcalFile
 {
     public const int MaxEvents = 2000;
@@ -13,7 +10,7 @@ internal static class IcalFile
 
     private static readonly string[] Frequencies = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"];
 
-    /// <exception cref="IcalException">With the first line that keeps the file from being read.</exception>
+    /// <exception cref="IcalException">The file is invalid. The exception names the first invalid line.</exception>
     public static List<IcalEvent> Read(string text)
     {
         var (events, open) = (new List<IcalEvent>(), new Stack<IcalLine>());

@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>One property of an iCalendar file, without the blanks around its value.</summary>
-/// <param name="Number">Of its first line, from 1.</param>
-/// <param name="Name">In capitals.</param>
-/// <param name="Zone">Of its times; null: they have none.</param>
+/// <summary>One property of an iCalendar file, with its value trimmed.</summary>
+/// <param name="Number">The 1-based number of its first line.</param>
+/// <param name="Name">In upper case.</param>
+/// <param name="Zone">The TZID parameter, or null.</param>
 internal sealed partial record IcalLine(int Number, string Name, string? Zone, string Value)
 {
-    // Enough for what is looked at here; descriptions may be longer.
+    // Long enough for the properties that are used. Longer ones, such as descriptions, are truncated.
     private const int Longest = 4096;
 
     /// <exception cref="IcalException">A line has no value.</exception>
@@ -24,7 +24,7 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
         return new IcalLine(number, name, zone.Success ? zone.Groups["zone"].Value.Trim() : null, line[(colon + 1)..].Trim());
     }
 
-    // A parameter in quotes may have one, such as TZID="(UTC+01:00) Berlin".
+    // Skips colons in quoted parameters, such as TZID="(UTC+01:00) Berlin".
     private static int ColonOf(string line)
     {
         var quoted = false;
@@ -37,7 +37,7 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
         return -1;
     }
 
-    // A line that begins with white space goes on with the one before.
+    // A line that begins with white space continues the previous one.
     private static IEnumerable<(string Line, int Number)> Unfold(string text)
     {
         string? line = null;
@@ -64,5 +64,5 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
     private static partial Regex ZoneParameter();
 }
 
-/// <summary>An iCalendar file that cannot be read, with the line that keeps it from being.</summary>
+/// <summary>An iCalendar file is invalid at the given line.</summary>
 internal sealed class IcalException(int line, string message) : Exception($"line {line}: {message}");

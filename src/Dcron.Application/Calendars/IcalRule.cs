@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>The RRULE of a whole-day event, and what it costs to expand. The library cannot be interrupted, so the cost is checked beforehand.</summary>
-/// <param name="value">In capitals.</param>
+/// <summary>The RRULE of an all-day event, and the cost of expanding it. The library cannot be interrupted, so the cost is checked beforehand.</summary>
+/// <param name="value">In upper case.</param>
 /// <param name="start">The first day of the event.</param>
 internal sealed class IcalRule(int line, string value, DateOnly start)
 {
@@ -18,7 +18,7 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
 
     public int Line => line;
 
-    /// <summary>About how many days are examined to find the occurrences between the two dates.</summary>
+    /// <summary>Estimates how many days are examined to find the occurrences between the two dates.</summary>
     public long Cost(DateOnly from, DateOnly to)
     {
         var period = Find("FREQ") switch { "YEARLY" => 365, "MONTHLY" => 30, "WEEKLY" => 7, _ => 1 };

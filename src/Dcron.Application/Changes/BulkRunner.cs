@@ -1,12 +1,9 @@
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Sends the commands of a bulk operation in waves, so that a partition writes many in one journal entry: sent one by one as they were read,
-/// four shared an entry. One wave is read while the one before is written.
-/// </summary>
+/// <summary>Sends the commands of a bulk operation in batches, so that a partition writes many in one journal entry. Sent individually, only about four share an entry. The next batch is read while the previous one is written.</summary>
 internal sealed class BulkRunner
 {
-    // A small document weighs one. Two waves fit among the thousand messages that are kept for the next scheduler; of large ones 64 are under way.
+    // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most 64 large documents are in flight.
     private const int Wave = 384, BytesOfOne = 512, Heaviest = 12;
 
     private readonly List<(Func<Task> Put, int Weight)> gathered = [];
@@ -14,8 +11,8 @@ internal sealed class BulkRunner
     private int unsent;
     private int open;
 
-    /// <summary>Takes a known number of steps in order.</summary>
-    /// <param name="atATime">How many may be under way; a divisor of two waves.</param>
+    /// <summary>Starts a known number of steps in order.</summary>
+    /// <param name="atATime">The maximum number of steps in flight. Must be a divisor of twice the batch weight.</param>
     public static async Task RunAsync(int count, int atATime, Func<int, Task> step)
     {
         var runner = new BulkRunner();
@@ -26,7 +23,7 @@ internal sealed class BulkRunner
     /// <summary>For documents that arrive as a stream. Completes when there is room for another.</summary>
     public ValueTask AddAsync(Func<Task> put, int bytes) => EnqueueAsync(put, Math.Min(1 + (bytes / BytesOfOne), Heaviest));
 
-    /// <summary>What is gathered does not wait for more.</summary>
+    /// <summary>Sends the current batch without waiting for it to fill.</summary>
     public void Send()
     {
         foreach (var (put, weight) in gathered) sent.Enqueue((put(), weight));
@@ -34,7 +31,7 @@ internal sealed class BulkRunner
         unsent = 0;
     }
 
-    /// <summary>Completes when all have their answer.</summary>
+    /// <summary>Completes when every command has its reply.</summary>
     public Task FinishAsync()
     {
         Send();

@@ -4,7 +4,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Progress and results of steps that the <see cref="BulkRunner"/> takes in the background. A refused step holds up no other.</summary>
+/// <summary>Progress and results of steps that <see cref="BulkRunner"/> runs in the background. A rejected step does not block the others.</summary>
 public sealed class ChangeRun
 {
     // Enough for the partitions to write whole batches.
@@ -20,7 +20,7 @@ public sealed class ChangeRun
     {
     }
 
-    /// <param name="phaseOf">A step waits for all earlier ones if its phase differs from that of the step before it.</param>
+    /// <param name="phaseOf">A step waits for all earlier steps if its phase differs from the previous step's.</param>
     internal ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> take, Func<int, int> phaseOf, int atATime = AtATime)
     {
         (this.nameOf, results) = (nameOf, new StepResult?[count]);
@@ -39,7 +39,7 @@ public sealed class ChangeRun
         {
             if (stopped) return;
             var result = results[i] = await take(i);
-            // More than a takeover costs: without a scheduler each of the rest would wait for its deadline.
+            // More timeouts than one failover causes mean that there is no scheduler. Stop, or every remaining step would time out too.
             if (result.Unanswered && Interlocked.Increment(ref unanswered) > AtATime) Stop();
         }
     }
@@ -50,7 +50,7 @@ public sealed class ChangeRun
 
     public int Count => results.Length;
 
-    /// <summary>Less than <see cref="Count"/> at the end, where it was stopped.</summary>
+    /// <summary>The number of steps with a result. Stays below <see cref="Count"/> if the run is stopped.</summary>
     public int Answered => results.Count(result => result is not null);
 
     public int Done => Enumerable.Range(0, Count).Count(IsDone);
@@ -58,26 +58,26 @@ public sealed class ChangeRun
     public IReadOnlyList<Remark> Refused =>
         [.. results.Select((result, i) => result?.Refusal is { } why ? new Remark(nameOf(i), why) { IsPartial = result.IsPartial } : null).OfType<Remark>()];
 
-    /// <summary>Nodes that did not confirm in time, and may still start what was handed out before.</summary>
+    /// <summary>Nodes that did not confirm in time, and may still start attempts that were armed earlier.</summary>
     public IReadOnlyList<string> Unreached => [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
 
     public ChangeProgress Progress()
     {
-        // First, so that a final report has every result.
+        // Read this first, so that a final report includes every result.
         var isOver = Ended.IsCompleted;
         return new ChangeProgress("", Count) { IsOver = isOver, Answered = Answered, Done = Done, Refused = [.. Refused], Unreached = [.. Unreached] };
     }
 
-    /// <summary>What is under way still gets its answer; the rest is not sent.</summary>
+    /// <summary>Steps in flight still complete. The remaining ones are not sent.</summary>
     public void Stop() => stopped = true;
 
-    /// <summary>Begins one command for each item.</summary>
+    /// <summary>Starts a run that sends one command per item.</summary>
     internal static ChangeRun Of<T>(IReadOnlyList<T> items, Func<T, string> nameOf, Func<T, Task<JobReply>> send, int atATime = AtATime) =>
         new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.Of(await send(items[i]))), _ => 0, atATime);
 
     internal bool IsDone(int step) => results[step] is { Refusal: null };
 
-    /// <summary>Waits for the end. Cancellation stops the run.</summary>
+    /// <summary>Cancellation stops the run.</summary>
     internal async Task EndAsync(CancellationToken cancel)
     {
         await using (cancel.Register(Stop)) await Ended;

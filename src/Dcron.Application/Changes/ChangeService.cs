@@ -12,11 +12,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Previews and makes one caller's bulk changes, for pages and API alike. Each step is authorized, audited and recorded like any command.</summary>
+/// <summary>Previews and applies one caller's bulk changes, for the UI and the API. Each step is authorized, audited and recorded like any command.</summary>
 public sealed class ChangeService(
     GuardedClient client, IJobProjection jobs, CallerContext access, ChangeRecorder recorder, ChangeLog log, RunningChanges running, TimeProvider clock)
 {
-    /// <summary>Resolves a request against the present jobs and nodes.</summary>
+    /// <summary>Resolves a request against the current jobs and nodes.</summary>
     public async Task<(Proposal Proposal, Spread? Spread)> ProposeAsync(ChangeRequest asked, CancellationToken cancel)
     {
         if (asked.Edit is { Fields: "" }) throw RefusalException.Invalid(new Problem("set", "must set at least one field", """{"timeout": "10m"}"""));
@@ -25,7 +25,7 @@ public sealed class ChangeService(
         var picture = await jobs.FreshAsync(cancel);
         if (asked.Jobs?.RemoveAll(job => picture.Find(job) is not null) is [var missing, ..])
         {
-            // For the audit, in case it is another team's.
+            // Audits a denial if the job belongs to another team.
             await client.FindToChangeAsync(missing, asked.Action is "edit" or "spread" ? "job.put" : $"job.{asked.Action}", cancel);
             throw RefusalException.NotFound(missing);
         }
@@ -37,12 +37,12 @@ public sealed class ChangeService(
         return (spread?.Proposal ?? Propose(asked, chosen), spread);
     }
 
-    /// <summary>The dry run of a change or an undo, and what its steps would do to the next day.</summary>
+    /// <summary>Dry-runs a change or an undo, and forecasts its effect on the next 24 hours.</summary>
     /// <returns>The proposal with the steps that would be refused added to <see cref="Proposal.LeftOut"/>.</returns>
     public async Task<(Proposal Proposal, ImmutableArray<Impact> Impacts)> ForeseeAsync(Proposal proposal, CancellationToken cancel)
     {
         var executor = ExecutorFor(proposal, client.DryRun(await jobs.FreshAsync(cancel)));
-        // A dry run keeps no definitions, so it would find a calendar in use by the jobs that the same undo has just reverted.
+        // A dry run keeps no definitions, so it would wrongly find a calendar still used by jobs that the same undo reverts.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
         var run = new ChangeRun(
             proposal.Steps,
@@ -58,9 +58,9 @@ public sealed class ChangeService(
     public Task<Spread> SpreadAsync(DateTimeOffset hour, Func<JobDefinition, bool> mayMove, CancellationToken cancel) =>
         ReckonAsync((situation, all) => Spread.Of(situation, all, mayMove, hour, clock.GetUtcNow()), cancel);
 
-    /// <summary>Begins it in the background.</summary>
-    /// <param name="fingerprint">Only if the proposal still has this one; null: whatever it is.</param>
-    /// <exception cref="RefusalException">The caller may not do such things.</exception>
+    /// <summary>Starts applying the proposal in the background.</summary>
+    /// <param name="fingerprint">The fingerprint that the proposal must still have, or null to skip the check.</param>
+    /// <exception cref="RefusalException">The caller lacks a required permission.</exception>
     public RunningChange Make(Proposal proposal, string by, string? fingerprint = null)
     {
         if (fingerprint is not null && fingerprint != proposal.Fingerprint())

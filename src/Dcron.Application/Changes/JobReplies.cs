@@ -2,13 +2,13 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Answers to commands, in words for whoever gave them.</summary>
+/// <summary>User-facing descriptions of replies to job commands.</summary>
 public static class JobReplies
 {
     internal const string Gone = "it has been deleted";
     internal const string Changed = "it was changed by someone else in the meantime; review it and try again";
 
-    /// <summary>Null: it was done.</summary>
+    /// <summary>Returns null if the command succeeded.</summary>
     public static string? WhyNot(JobReply reply) => reply switch
     {
         JobReply.NotFound => Gone,
@@ -18,7 +18,7 @@ public static class JobReplies
         _ => null,
     };
 
-    /// <summary>What to know of it though it was done; empty: nothing.</summary>
+    /// <summary>Returns a warning about a successful command, or an empty string.</summary>
     public static string Note(JobReply reply) => reply is JobReply.Accepted { Unreached: { Count: > 0 } nodes }
         ? $"{string.Join(", ", nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"
         : "";

@@ -4,11 +4,11 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>A bulk change or an undo that this node has begun.</summary>
-/// <param name="Ended">Gives the result, with all its remarks.</param>
+/// <summary>A bulk change or an undo that this node has started.</summary>
+/// <param name="Ended">Completes with the result, including all remarks.</param>
 public sealed record RunningChange(bool IsUndo, ChangeRun Run, Task<ChangeSummary> Ended);
 
-/// <summary>The bulk changes and undos of this node. It reports their progress to the change log, which tells other nodes that they are alive.</summary>
+/// <summary>Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other nodes that they are still running.</summary>
 public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
 {
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(2);
@@ -17,8 +17,8 @@ public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
 
     public RunningChange? Find(string id) => running.GetValueOrDefault(id) is { Ended.IsCompleted: false } change ? change : null;
 
-    /// <param name="report">Puts the run's progress into an update.</param>
-    /// <param name="summarize">Gives the result from the final progress.</param>
+    /// <param name="report">Converts the run's progress to a change log update.</param>
+    /// <param name="summarize">Builds the result from the final progress.</param>
     internal RunningChange Follow(
         string id, bool isUndo, ChangeRun run, Func<ChangeProgress, ChangeUpdate> report, Func<ChangeProgress, ChangeSummary> summarize)
     {

@@ -7,17 +7,14 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Takes one step: reads what is there, and sends the command. A definition is replaced only while it is the one that was looked at. Whoever
-/// pauses, drains or puts a calendar unseen has their way; an undo of that has it only while nobody else has had theirs.
-/// </summary>
+/// <summary>Executes one step: reads the current state, then sends the command. A job definition is replaced only if it is unchanged since it was read. Pauses, drains and unconditional calendar updates always apply, but their undo applies only if there was no later change.</summary>
 internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, bool isUndo)
 {
     private static readonly StepResult Changed = new(JobReplies.Changed);
     private static readonly StepResult Gone = new(JobReplies.Gone);
     private static readonly StepResult NameTaken = new("another job with this name now exists");
 
-    // A command that is on its way is waited for, so that its result is known.
+    // A command in flight is always awaited, so that its result is known.
     private static readonly CancellationToken Never = CancellationToken.None;
 
     public Task<StepResult> TakeAsync(ChangeStep step) => StepResult.CatchAsync(() => step switch
@@ -73,7 +70,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         var name = step.Node;
         if ((await client.ListNodesAsync(Never)).FirstOrDefault(one => one.Name == name) is not { } node)
             return new StepResult("the node is not currently in the cluster");
-        // The list of nodes hears of a drain a moment after it is made, so that it shows none proves nothing.
+        // The node list lags behind drains, so the absence of a drain there proves nothing.
         if ((node.Drain is not null || step.After is not null) && Settled(ref step, Holds.Of(node.Drain)) is { } settled) return settled;
         await (step.After is { } drain ? client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), Never) : client.UndrainNodeAsync(name, Never));
         return StepResult.Done;
@@ -93,17 +90,17 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         };
     }
 
-    // Null: the command is to be sent.
+    // Returns null if the command must be sent.
     private StepResult? Settled<T>(ref T step, Pause? present)
         where T : ChangeStep.Hold
     {
         var now = clock.GetUtcNow();
-        // Either pause may have ended by itself meanwhile.
+        // Either pause may have expired in the meantime.
         if (isUndo) step = step with { Before = step.Before?.Until <= now ? null : step.Before, After = step.After?.Until <= now ? null : step.After };
         if (!isUndo && step.After?.Until <= now) return new StepResult("the pause's end time has already passed; choose a later one");
         if (isUndo && step.LeadsTo(present)) return StepResult.Done;
         if (isUndo && !step.StartsFrom(present)) return Changed;
-        // An undo restores a stored reason, which need not be one that a request may give.
+        // A stored reason may not pass request validation, so sanitize it.
         if (isUndo && step.After is { } old) step = step with { After = old with { Reason = OperatorNote.Clean(old.Reason, OperatorNote.LongestReason) } };
         return null;
     }

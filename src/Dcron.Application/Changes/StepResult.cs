@@ -4,18 +4,18 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>What became of a step.</summary>
-/// <param name="Refusal">Null: the thing is as it was wished.</param>
+/// <summary>The result of one step of a change.</summary>
+/// <param name="Refusal">Null if the resource is in the requested state.</param>
 internal sealed record StepResult(string? Refusal)
 {
     public static readonly StepResult Done = new(Refusal: null);
 
-    /// <summary>Nodes that may still start what was handed out before.</summary>
+    /// <summary>Nodes that may still start attempts that were armed earlier.</summary>
     public IReadOnlyList<string> Unreached { get; init; } = [];
 
     public bool Unanswered { get; init; }
 
-    /// <summary>The refusal concerns some fields only.</summary>
+    /// <summary>Whether only some fields were rejected.</summary>
     public bool IsPartial { get; init; }
 
     public static StepResult Of(JobReply reply) => new(JobReplies.WhyNot(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };

@@ -24,8 +24,8 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     public async Task<ImmutableArray<ChangeSummary>> ListAsync(int limit, CancellationToken cancel) =>
         (await log.AskAsync(new ListChanges(Caller, limit), cancel)).Changes;
 
-    /// <param name="id"><see cref="FindChange.Latest"/>: the caller's newest change that is not fully undone.</param>
-    /// <exception cref="RefusalException">There is none, or it cannot be undone.</exception>
+    /// <param name="id">A change id, or <see cref="FindChange.Latest"/> for the caller's newest change that is not fully undone.</param>
+    /// <exception cref="RefusalException">The change does not exist, or cannot be undone.</exception>
     public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
     {
         var (change, isLatest) = (Only(await log.AskAsync(new FindChange(Caller, id), cancel), id), id == FindChange.Latest);
@@ -42,7 +42,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
         return change;
     }
 
-    /// <summary>What an undo would send now. Its conflicts are in <see cref="Proposal.LeftOut"/>.</summary>
+    /// <summary>Returns the steps that an undo would send. Conflicts are in <see cref="Proposal.LeftOut"/>.</summary>
     public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
     {
         var (items, picture) = (await ReadItemsAsync(change.Header.Id, cancel), await jobs.FreshAsync(cancel));
@@ -57,10 +57,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
         return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, LeftOut = [.. conflicts] };
     }
 
-    /// <summary>
-    /// Completes when the undo has begun. A bulk change is stopped first if this node is making it, and awaited otherwise.
-    /// Callers who ask at the same time, through any nodes, get the result of one undo.
-    /// </summary>
+    /// <summary>Completes when the undo has started. A bulk change in progress is stopped first if it runs on this node, and awaited otherwise. Concurrent callers on any nodes share one undo.</summary>
     public async Task<RunningChange> UndoAsync(string id, CancellationToken cancel)
     {
         var change = await FindAsync(id, cancel);
@@ -84,7 +81,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
             }
             else
             {
-                // A claim that is left unused would block the change until its lease ends.
+                // Ignore cancellation from here on: an abandoned claim would block the change until its lease expires.
                 cancel = CancellationToken.None;
                 await log.AddAsync(new ChangeUpdate(change.Header) { Undoing = new ChangeProgress(runId, change.PendingItems) });
             }
@@ -102,7 +99,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
 
     private RunningChange Begin(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
     {
-        // A refusal may name jobs outside the labels of the change's author, who can read what is stored.
+        // The change's author can read the stored errors, which may name jobs outside their labels.
         var isWider = !change.Header.Caller.Covers(Caller.Labels);
         var executor = new StepExecutor(client.RecordedBy(null), clock, isUndo: true);
         var run = new ChangeRun(items.Length, i => items[i].Thing, i => RevertAsync(change.Header, items[i], executor), i => items[i].Phase);
@@ -128,7 +125,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
         var result = reversal.Step is { } step ? await executor.TakeAsync(step) : StepResult.Done;
         if (result.Refusal is not null) return result;
         if (reversal.Conflict is { } why) return result with { Refusal = why, IsPartial = reversal.Step is not null };
-        // The final report is queued behind this, and is awaited.
+        // No need to await this: the final report is queued after it, and is awaited.
         _ = log.AddAsync(new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] });
         return result;
     });

@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Dkron's schedule <c>@after TIME &lt;DURATION</c>: due once, and still run if it is saved at most the duration later.</summary>
+/// <summary>Dkron's <c>@after TIME &lt;DURATION</c> schedule. It is due once, and still runs if it is saved up to DURATION late.</summary>
 internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
 {
     public const string Prefix = "@after ";
@@ -16,7 +16,7 @@ internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
     // The limit of misfire.window in a job document.
     private static TimeSpan LongestWindow => TimeSpan.FromDays(366);
 
-    /// <summary>Null: the job has another kind of schedule, or a parent, which makes Dkron ignore the schedule.</summary>
+    /// <summary>Returns null for other schedules, and for a job with a parent, whose schedule Dkron ignores.</summary>
     /// <exception cref="FormatException">The job has not been validated, and its schedule is invalid.</exception>
     public static DkronAfter? Of(DkronJob? job) =>
         job is { ParentJob.Length: 0 } && job.Schedule.StartsWith(Prefix, StringComparison.Ordinal) ? Parse(job.Schedule) : null;

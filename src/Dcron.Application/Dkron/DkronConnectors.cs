@@ -6,12 +6,12 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>The configurations of Dkron's executors grpc, nats, rabbitmq and kafka, both ways.</summary>
+/// <summary>Converts the configuration of Dkron's grpc, nats, rabbitmq and kafka executors to and from Dcron's.</summary>
 internal static class DkronConnectors
 {
     private const string Base64Key = "message.base64Body", Scram = "scram-sha-";
 
-    // Dkron's key for each field of Dcron's. Values are taken as they are, unless the kind's own method says otherwise.
+    // Maps each Dcron field to its Dkron key. Values are copied unchanged, unless the connector's method converts them.
     private static readonly Dictionary<string, Dictionary<string, string>> Keys = new()
     {
         [ConnectorKind.Grpc] = new() { ["url"] = "url", ["body"] = "body", ["expectedStatus"] = "expectCode" },
@@ -30,7 +30,7 @@ internal static class DkronConnectors
     private static readonly (string Field, string Key)[] QueueFlags =
         [("durable", "queue.durable"), ("autoDelete", "queue.auto_delete"), ("exclusive", "queue.exclusive")];
 
-    /// <exception cref="FormatException">Dkron would accept it and fail at each run; the message says why.</exception>
+    /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
     public static DkronWork Read(DkronJob job)
     {
         var keys = Keys[job.Executor];
@@ -93,13 +93,13 @@ internal static class DkronConnectors
         if (!byte.TryParse(work.Text("expectedStatus"), out var code) || code > 16) throw new FormatException("expectCode must be a number from 0 to 16");
         var lines = DkronHttp.Lines(job.Config("headers")) ?? throw new FormatException("headers must be a JSON array of texts such as [\"region: eu\"]");
         var headers = lines.Where(line => line.Length > 0).Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToList();
-        // Else the reason, which viewers see, would quote a line whose colon was forgotten.
+        // Otherwise the error, which viewers can see, would quote the value of a header that lacks its colon.
         if (headers.Exists(parts => parts[0].Contains(' '))) throw new FormatException("headers must each be a name, a colon and a value");
         if (headers.RemoveAll(parts => ConnectorRules.IsSetByGrpc(parts[0])) > 0) notes.Add("headers: those that gRPC sets itself are left out");
         foreach (var same in headers.GroupBy(parts => parts[0], parts => parts.ElementAtOrDefault(1), StringComparer.OrdinalIgnoreCase))
             work = work.With(ConnectorWork.Header + same.Key, string.Join(',', same));
 
-        // The method may follow its service after a dot, too.
+        // Dkron also accepts "service.method".
         if (url.Split('/') is [var server, var symbol] && symbol.LastIndexOf('.') is > 0 and var dot) url = $"{server}/{symbol[..dot]}/{symbol[(dot + 1)..]}";
         return work.With("url", WithScheme("http", url)).With("expectedStatus", code.ToString());
     }
@@ -108,7 +108,7 @@ internal static class DkronConnectors
     {
         var servers = Listed(urls).Select(url => Apart(WithScheme("nats", url))).ToList();
         work = work.With("url", string.Join(',', servers.Select(server => server.Url)));
-        // What the address says goes first, and a name alone is a token there.
+        // Credentials in the URL take precedence. A user name without a password is a token.
         return servers.Find(server => server.User is not null) switch
         {
             (_, { } token, null) => work.With("token", token).With("user", null).With("password", null),
@@ -135,12 +135,12 @@ internal static class DkronConnectors
             work = work.With("body", bytes).With("base64", true);
         }
 
-        // Dkron makes the queue for any other value, the empty one too.
+        // Dkron creates the queue for any value but "false", even an empty one.
         if (job.ExecutorConfig!.GetValueOrDefault("queue.create") is not (null or "false"))
             work = QueueFlags.Aggregate(work.With("declareQueue", true), (made, flag) => made.With(flag.Field, DkronJob.IsTrue(job.Config(flag.Key))));
         if (work.Flag("declareQueue") && !work.Flag("durable") && !work.Flag("exclusive"))
             notes.Add("queue.create: the queue would be transient, which RabbitMQ 4.3 refuses by default; set queue.durable to true");
-        // RabbitMQ's tools call the exchange without a name so.
+        // RabbitMQ's tools show the default (unnamed) exchange under this name.
         if (work.Text("exchange") == "amq.default") work = work.With("exchange", null);
         return work.With("url", server).With("user", user).With("password", password).With("persistent", mode == 2);
     }
@@ -149,7 +149,7 @@ internal static class DkronConnectors
     {
         var tls = job.Config("tlsEnable") == "true";
         if (tls && job.Config("tlsInsecureSkipVerify") == "true") work = work.With("tls.skipVerify", true);
-        // So that a message lands in the partition where Dkron puts it, also one without a key.
+        // Use the same partition as Dkron, even for a message without a key.
         work = work.With("partitioner", "fnv1a").With("key", work.Text("key") ?? "")
             .With("url", string.Join(',', Listed(brokers).Select(broker => WithScheme(tls ? "kafkas" : "kafka", broker))));
         if (work.Text("user") is null || work.Text("password") is null) return work.With("user", null).With("password", null);
@@ -160,11 +160,11 @@ internal static class DkronConnectors
 
     private static string[] Listed(string servers) => servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    // To Go a port alone is one of this machine.
+    // In Go, an address with only a port means localhost.
     private static string WithScheme(string scheme, string address) =>
         address.Contains("://", StringComparison.Ordinal) ? address : $"{scheme}://{(address.StartsWith(':') ? "localhost" : "")}{address}";
 
-    // Viewers see the address, so name and password are kept apart from it.
+    // Viewers can see the URL, so the credentials are stored separately.
     private static (string Url, string? User, string? Password) Apart(string url)
     {
         if (url.Split("://", 2) is not [var scheme, var rest] || rest.LastIndexOf('@') is not (>= 0 and var at)) return (url, null, null);
@@ -176,7 +176,7 @@ internal static class DkronConnectors
     {
         return user is null ? urls : urls.Replace("://", $"://{Escaped(user)}{(password is null ? "" : ":" + Escaped(password))}@", StringComparison.Ordinal);
 
-        // A mask is to look like one.
+        // Asterisks stay unescaped, so that a masked value is recognizable.
         static string Escaped(string text) => Uri.EscapeDataString(text).Replace("%2A", "*", StringComparison.Ordinal);
     }
 }

@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>One field of a cron expression by the rules of Dkron's parser, and the same in the spelling that Dcron reads.</summary>
-/// <param name="Text">For Dcron.</param>
-/// <param name="IsStar">It holds an unstepped star or question mark: as a day it leaves the choice to the other day field.</param>
+/// <summary>One cron field, parsed by Dkron's rules and converted to Dcron's syntax.</summary>
+/// <param name="Text">The field in Dcron's syntax.</param>
+/// <param name="IsStar">Whether it contains <c>*</c> or <c>?</c> without a step. Such a day field defers to the other day field.</param>
 internal readonly record struct DkronCronField(string Text, bool IsStar)
 {
     /// <summary>The six fields with their bounds and names.</summary>
@@ -15,7 +15,7 @@ internal readonly record struct DkronCronField(string Text, bool IsStar)
         new(0, 6, ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"]),
     ];
 
-    /// <exception cref="FormatException">The field is not acceptable; the message is as Dkron's.</exception>
+    /// <exception cref="FormatException">The field is invalid. The message matches Dkron's.</exception>
     public static DkronCronField Read(string field, Bounds bounds)
     {
         var items = new List<string>();
@@ -57,7 +57,7 @@ internal readonly record struct DkronCronField(string Text, bool IsStar)
     private static string Spell(int start, int end, int step, bool star, Bounds bounds)
     {
         if (star && step == 1) return "*";
-        // A step beyond the end leaves the first value alone.
+        // A step larger than the range selects only the first value.
         if (start == end || step > end - start) return Say(start);
         if (step == 1) return $"{Say(start)}-{Say(end)}";
         return star ? $"*/{Say(step)}" : $"{Say(start)}-{Say(end)}/{Say(step)}";
@@ -74,6 +74,6 @@ internal readonly record struct DkronCronField(string Text, bool IsStar)
 
     private static string Say(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    /// <param name="Names">By value; empty where a value has none.</param>
+    /// <param name="Names">Indexed by value. Empty for a value without a name.</param>
     internal readonly record struct Bounds(int Least, int Max, string[] Names);
 }

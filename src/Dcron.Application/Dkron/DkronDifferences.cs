@@ -3,7 +3,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>What a job means here that it did not mean in Dkron, in a sentence each, for whoever moves.</summary>
+/// <summary>Migration notes on how a job behaves differently in Dcron than in Dkron.</summary>
 internal static class DkronDifferences
 {
     public static IEnumerable<string> Of(DkronJob sent, JobDefinition job)

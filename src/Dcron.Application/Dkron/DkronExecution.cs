@@ -6,22 +6,22 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>An execution of Dkron's, which is an attempt of Dcron's.</summary>
+/// <summary>A Dkron execution, which corresponds to a Dcron attempt.</summary>
 /// <param name="Finished">Null while it runs.</param>
-/// <param name="Output">Null: not read.</param>
+/// <param name="Output">Null if it has not been read.</param>
 public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, DateTimeOffset Started, DateTimeOffset? Finished, bool Success, string? Output)
 {
     private const long TicksPerMillisecond = TimeSpan.TicksPerMillisecond;
 
     private bool IsCut { get; init; }
 
-    /// <summary>Dkron's: the start in nanoseconds since 1970, and the node.</summary>
+    /// <summary>Dkron's id format: the start time in Unix nanoseconds, and the node.</summary>
     public string Id => string.Create(CultureInfo.InvariantCulture, $"{Nanoseconds(Started)}-{Node}");
 
-    /// <summary>Shared by all attempts on all nodes of one firing. Runs that were asked for in the same second differ below it.</summary>
+    /// <summary>Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the sub-second digits.</summary>
     private long Group => Nanoseconds(Of.Due) + (string.IsNullOrEmpty(Of.Suffix) ? 0 : (long)(StableHash.Of(Of.Suffix) % 1_000_000_000));
 
-    /// <summary>Null: Dkron would have no execution of it, since it has not started, or was told not to.</summary>
+    /// <summary>Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution for those.</summary>
     public static DkronExecution? From(AttemptView attempt)
     {
         var running = attempt is { State: AttemptState.Running, StartedAt: not null };
@@ -33,25 +33,25 @@ public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, Da
         var output = attempt.Output is { } text ? HttpOutput.WithoutStatus(text, attempt.Result?.ExitCode) : null;
         if (output is not null && !success && attempt.Reason.Length > 0) output = WithReason(output, attempt.Reason);
         var started = Distinct(attempt.Id, attempt.Since);
-        // Not before the start, whose digits below the millisecond are no measurement.
+        // Clamp to the start time, whose sub-millisecond digits are synthetic.
         var finished = running ? null : attempt.Result?.FinishedAt < started ? started : attempt.Result?.FinishedAt;
         return new DkronExecution(attempt.Id.Execution, attempt.Id.Node, attempt.Id.Number, started, finished, success, output);
     }
 
-    /// <summary>This, with no more than the last bytes of its output.</summary>
-    /// <param name="limit">So many; null: all.</param>
+    /// <summary>Returns a copy with only the last bytes of the output.</summary>
+    /// <param name="limit">The number of bytes to keep, or null for all.</param>
     public DkronExecution CutTo(int? limit)
     {
         if (limit is not { } most || Output is null || Encoding.UTF8.GetByteCount(Output) <= most) return this;
         var bytes = Encoding.UTF8.GetBytes(Output);
         var start = bytes.Length - Math.Max(most, 0);
-        // Not in the middle of a character.
+        // Skip to the start of a UTF-8 character.
         while (start < bytes.Length && (bytes[start] & 0xC0) == 0x80) start++;
         return this with { Output = Encoding.UTF8.GetString(bytes.AsSpan(start)), IsCut = true };
     }
 
-    /// <param name="zone">Of the shown times; null: UTC. The zero time is never shifted.</param>
-    /// <param name="inList">Only lists say whether the output is cut.</param>
+    /// <param name="zone">The time zone for timestamps, or null for UTC. The zero time is never converted.</param>
+    /// <param name="inList">Only list items report whether the output is truncated.</param>
     public void Write(Utf8JsonWriter json, TimeZoneInfo? zone, bool inList)
     {
         json.WriteStartObject();
@@ -68,7 +68,7 @@ public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, Da
         json.WriteEndObject();
     }
 
-    // Starts are kept in milliseconds; what two attempts on one node could share is told apart below that.
+    // Start times have millisecond precision. Hashed sub-millisecond digits keep the ids of two attempts on one node distinct.
     private static DateTimeOffset Distinct(AttemptId attempt, DateTimeOffset start)
     {
         var salt = StableHash.Of(attempt.ToString()) % TicksPerMillisecond;

@@ -7,10 +7,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// What a Dkron client wrote about a job and Dcron's definition cannot say: a part of a Dkron job, kept with the definition under
-/// <see cref="Key"/>. A part that no longer means what the job does, since somebody else has edited it, is not shown again.
-/// </summary>
+/// <summary>The fields of a Dkron job that a Dcron definition cannot express, stored in the definition under <see cref="Key"/>. A field is no longer shown once an edit through another interface has made it outdated.</summary>
 internal sealed class DkronExtraFields
 {
     public const string Key = "dkron";
@@ -21,7 +18,7 @@ internal sealed class DkronExtraFields
 
     private DkronExtraFields(DkronJob job, ImmutableSortedSet<string> has) => (Job, this.has) = (job, has);
 
-    /// <summary>Only those fields that are carried count. The counters are what was counted elsewhere.</summary>
+    /// <summary>Only the stored fields are meaningful. The counters hold runs from outside Dcron.</summary>
     public DkronJob Job { get; }
 
     public static DkronExtraFields Of(JobDefinition definition)
@@ -36,13 +33,13 @@ internal sealed class DkronExtraFields
         }
         catch (GoJsonException)
         {
-            // Whoever writes this field through the native API may write anything.
+            // The native API accepts any text in this field.
             return Nothing;
         }
     }
 
-    /// <param name="job">As it is to be shown.</param>
-    /// <param name="plain">As the definition alone would be shown.</param>
+    /// <param name="job">The job as Dkron clients should see it.</param>
+    /// <param name="plain">The job as derived from the definition alone.</param>
     public static DkronExtraFields Between(DkronJob job, DkronJob plain)
     {
         var has = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
@@ -69,20 +66,19 @@ internal sealed class DkronExtraFields
 
     public bool Has(string field) => has.Contains(field);
 
-    /// <summary>This, without what was counted elsewhere.</summary>
+    /// <summary>Removes the counters of runs from outside Dcron.</summary>
     public DkronExtraFields Uncounted() => new(Job, has.Except(["success_count", "error_count", "last_success", "last_error"]));
 
-    /// <summary>This, without the parts that may hold passwords.</summary>
+    /// <summary>Removes the fields that may contain passwords.</summary>
     public DkronExtraFields WithoutValues() => new(Job, has.Except(["executor", "executor_config", "processors"]));
 
-    /// <summary>This, without a job that no longer depends on the one that carries it.</summary>
     public DkronExtraFields Without(string dependent)
     {
         var left = (Job.DependentJobs ?? []).Remove(dependent);
         return new DkronExtraFields(Job with { DependentJobs = left }, left.IsEmpty ? has.Remove("dependent_jobs") : has);
     }
 
-    /// <summary>The definition, carrying this.</summary>
+    /// <summary>Returns the definition with these fields stored in it.</summary>
     public JobDefinition In(JobDefinition definition) =>
         definition with { Foreign = has.IsEmpty ? definition.Foreign.Remove(Key) : definition.Foreign.SetItem(Key, ToJson()) };
 

@@ -10,7 +10,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>The configuration of Dkron's http executor, both ways.</summary>
+/// <summary>Converts the configuration of Dkron's http executor to and from Dcron's.</summary>
 internal static partial class DkronHttp
 {
     private const int DefaultTimeout = 30;
@@ -18,13 +18,13 @@ internal static partial class DkronHttp
 
     private const string UnreadHeaders = "headers is not a JSON array of texts such as [\"Accept: text/plain\"]: the request is sent without headers";
 
-    /// <summary>What Dcron takes for success where no code is named; Dkron has to name them.</summary>
+    /// <summary>The status codes that Dcron accepts by default. Dkron needs them listed.</summary>
     private const string Successes = "200,201,202,203,204,205,206";
 
-    // Copied from a browser or from curl; an own one would only be wrong.
+    // Often copied from a browser or curl. The node sets these itself, so a job's values could only be wrong.
     private static readonly FrozenSet<string> OfTheNode = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "Connection", "Content-Length", "Transfer-Encoding");
 
-    /// <exception cref="FormatException">Dkron would accept it and fail at each run; the message says why.</exception>
+    /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
     public static DkronWork Read(DkronJob job)
     {
         var url = Url(job, out var authorization);
@@ -82,7 +82,7 @@ internal static partial class DkronHttp
             throw new FormatException($"'{Redaction.HideInText(text)}' is not an absolute http or https address");
         if (url.UserInfo.Length == 0) return text;
 
-        // Dcron keeps names and passwords in headers only.
+        // Dcron stores credentials only in headers.
         authorization = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)));
         return text.Replace(url.UserInfo + "@", "", StringComparison.Ordinal);
     }
@@ -109,7 +109,7 @@ internal static partial class DkronHttp
         return headers.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>The reason of a stored job without the header value or the URL's password that release 0.2.0 quoted in it.</summary>
+    /// <summary>Removes the header value or URL password that release 0.2.0 quoted in a stored job's error reason.</summary>
     public static string WithoutCredentials(string reason)
     {
         const string start = "executor http: the header '", end = "' has no colon";
@@ -120,13 +120,13 @@ internal static partial class DkronHttp
             : reason;
     }
 
-    // Viewers and the audit log see the reason, so it quotes only what looks like a header's name.
+    // Viewers and the audit log show the error, so quote only text that looks like a header name.
     private static string NameOnly(string line) => line.Split([' ', '='], 2) is [{ Length: > 0 } name, .. var rest]
         && name.All(c => char.IsAsciiLetter(c) || c == '-')
             ? (rest is [] ? name : $"{name} {SecretNames.Mask}")
             : SecretNames.Mask;
 
-    // Null: they cannot be read. Dkron sends such a request without headers.
+    // Returns null for invalid JSON. Dkron then sends the request without headers.
     public static string[]? Lines(string? json)
     {
         if (json is null) return [];
@@ -143,7 +143,7 @@ internal static partial class DkronHttp
     public static string ShowHeaders(ImmutableSortedDictionary<string, string> headers) =>
         JsonSerializer.Serialize(headers.Select(h => $"{h.Key}: {h.Value}"), new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
 
-    // Dkron looks for the status in the text, whatever stands between the codes.
+    // Dkron searches the text for the status code, so any separator works.
     private static ImmutableArray<int> Codes(string? text)
     {
         if (text is null) return [];
@@ -173,7 +173,7 @@ internal static partial class DkronHttp
 
     public static TimeSpan Timeout(DkronJob job)
     {
-        // What Dkron cannot read is its default to Dkron.
+        // Like Dkron, use the default for an unparsable value.
         var given = int.TryParse(job.Config("timeout"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds) && seconds > 0;
         return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeout) : DefaultTimeout);
     }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>A job as it is in Dkron's JSON. A map or list that is null there is null here.</summary>
+/// <summary>A job in Dkron's JSON format. Maps and lists keep their JSON nulls.</summary>
 public sealed record DkronJob
 {
     public const string Allow = "allow";
@@ -30,20 +30,20 @@ public sealed record DkronJob
     public ImmutableSortedDictionary<string, string>? ExecutorConfig { get; init; }
     public string Status { get; init; } = "";
 
-    /// <summary>Null: never; written as the zero time.</summary>
+    /// <summary>Null if the job is never due, which is written as Go's zero time.</summary>
     public DateTimeOffset? Next { get; init; }
 
     public bool Ephemeral { get; init; }
     public DateTimeOffset? StartsAt { get; init; }
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Top-level fields of a request that Dkron v4 does not have; it ignores them.</summary>
+    /// <summary>Top-level request fields that Dkron v4 does not define, and ignores.</summary>
     public ImmutableArray<string> Unknown { get; init; } = [];
 
-    /// <summary>A config value; null: not given, or empty, which some clients send for "not given".</summary>
+    /// <summary>Returns null if the value is missing or empty. Some clients send an empty string for "not set".</summary>
     public string? Config(string key) => ExecutorConfig?.GetValueOrDefault(key) is { Length: > 0 } value ? value : null;
 
-    /// <summary>Go's truth values; whatever else stands there is false to Dkron.</summary>
+    /// <summary>The spellings that Go parses as true. Dkron treats anything else as false.</summary>
     public static bool IsTrue(string? text) => text is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
     public static bool Same(ImmutableSortedDictionary<string, string>? a, ImmutableSortedDictionary<string, string>? b) =>

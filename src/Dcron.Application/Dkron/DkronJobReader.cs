@@ -4,13 +4,10 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Reads a job the way Go's decoder fills Dkron's: names match whatever their case, <c>null</c> leaves the default, of two members of
-/// one name the last counts, and a value of a wrong type refuses the whole.
-/// </summary>
+/// <summary>Reads a job as Go's JSON decoder does: names are case-insensitive, <c>null</c> keeps the default, the last duplicate wins, and a value of the wrong type rejects the whole job.</summary>
 public static class DkronJobReader
 {
-    /// <exception cref="GoJsonException">A value has a wrong type; the message is Dkron's.</exception>
+    /// <exception cref="GoJsonException">A value has the wrong type. The message matches Dkron's.</exception>
     public static DkronJob Read(JsonElement root)
     {
         var job = new DkronJob();
@@ -24,7 +21,7 @@ public static class DkronJobReader
 
     private static DkronJob Take(DkronJob job, string name, JsonElement value) => name.ToLowerInvariant() switch
     {
-        // The server's own: what comes in is not looked at.
+        // The server assigns the id, so the request's value is ignored.
         "id" when value.ValueKind == JsonValueKind.String => job,
         "name" => job with { Name = Text(value, "name") },
         "displayname" => job with { DisplayName = Text(value, "displayname") },

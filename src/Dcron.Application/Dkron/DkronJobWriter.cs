@@ -3,12 +3,12 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Writes a job with every field of Dkron's, in Dkron's order: empty maps, lists and times are <c>null</c>, processors <c>{}</c>.</summary>
+/// <summary>Writes a job with all of Dkron's fields, in Dkron's order. Empty maps, lists and times are <c>null</c>, but empty processors are <c>{}</c>.</summary>
 public static class DkronJobWriter
 {
     public static void Write(Utf8JsonWriter json, DkronJob job) => Write(json, job, noProcessors: false);
 
-    /// <summary>The answer to a creation gives <c>null</c> where a client gave no processors.</summary>
+    /// <summary>Writes the response to a save, in which processors are <c>null</c> if the client sent none.</summary>
     public static void WriteSaved(Utf8JsonWriter json, DkronJob job, DkronJob sent) => Write(json, job, noProcessors: sent.Processors is null);
 
     private static void Write(Utf8JsonWriter json, DkronJob job, bool noProcessors)
