@@ -92,10 +92,12 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
         return Begin(change, runId, await ReadItemsAsync(id, cancel));
     }
 
-    private static ChangeSummary Only(ChangeAnswer answer, string id) => answer.Changes is [var change] ? change : throw new RefusalException(
-        ProblemKind.ChangeNotFound,
-        (id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Of(id)}' was not found.")
-        + $" Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'.");
+    private static ChangeSummary Only(ChangeAnswer answer, string id)
+    {
+        if (answer.Changes is [var change]) return change;
+        var notFound = id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Of(id)}' was not found.";
+        throw new RefusalException(ProblemKind.ChangeNotFound, $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'.");
+    }
 
     private RunningChange Begin(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
     {

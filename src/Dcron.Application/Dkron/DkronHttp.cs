@@ -121,10 +121,12 @@ internal static partial class DkronHttp
     }
 
     // Viewers and the audit log show the error, so quote only text that looks like a header name.
-    private static string NameOnly(string line) => line.Split([' ', '='], 2) is [{ Length: > 0 } name, .. var rest]
-        && name.All(c => char.IsAsciiLetter(c) || c == '-')
-            ? (rest is [] ? name : $"{name} {SecretNames.Mask}")
-            : SecretNames.Mask;
+    private static string NameOnly(string line)
+    {
+        if (line.Split([' ', '='], 2) is not [{ Length: > 0 } name, .. var rest]) return SecretNames.Mask;
+        if (!name.All(c => char.IsAsciiLetter(c) || c == '-')) return SecretNames.Mask;
+        return rest is [] ? name : $"{name} {SecretNames.Mask}";
+    }
 
     // Returns null for invalid JSON. Dkron then sends the request without headers.
     public static string[]? Lines(string? json)

@@ -75,10 +75,11 @@ public static class DkronJobReader
         return GoTime.TryParseLoosely(text, out var time) ? time : throw new GoJsonException($"parsing time \"{text}\" as \"2006-01-02T15:04:05Z07:00\": cannot parse it as the time of {field}");
     }
 
-    private static ImmutableArray<string> Names(JsonElement value, string field) =>
-        value.ValueKind == JsonValueKind.Array
-            ? [.. value.EnumerateArray().Select(item => item.ValueKind == JsonValueKind.Null ? "" : Text(item, field))]
-            : throw GoJson.Mismatch(value, field, "[]string");
+    private static ImmutableArray<string> Names(JsonElement value, string field)
+    {
+        if (value.ValueKind != JsonValueKind.Array) throw GoJson.Mismatch(value, field, "[]string");
+        return [.. value.EnumerateArray().Select(item => item.ValueKind == JsonValueKind.Null ? "" : Text(item, field))];
+    }
 
     private static ImmutableSortedDictionary<string, string> Map(JsonElement value, string field)
     {
