@@ -4,7 +4,7 @@ using Processors = System.Collections.Immutable.ImmutableSortedDictionary<string
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Dkron's processors of output, in Dcron's terms and back.</summary>
+/// <summary>Converts Dkron's output processors to and from Dcron's output copies.</summary>
 internal static class DkronProcessors
 {
     private const string DefaultFolder = "/var/log/dkron";
@@ -14,19 +14,19 @@ internal static class DkronProcessors
     public static ImmutableArray<OutputCopy> Read(Processors? processors) =>
         [.. (processors ?? Processors.Empty).Where(p => WhyNot(p.Key, p.Value) is null).Select(p => Read(p.Key, p.Value))];
 
-    /// <summary>Those that are kept but do not run, and why.</summary>
+    /// <summary>Returns a note for each processor that is stored but does not run.</summary>
     public static IEnumerable<string> WithoutEffect(Processors? processors) =>
         (processors ?? Processors.Empty).Select(p => WhyNot(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null).OfType<string>();
 
-    /// <summary>Processors that mean these copies. Dkron knows one of a kind.</summary>
+    /// <summary>Dkron allows only one processor of each kind.</summary>
     public static Processors? Show(ImmutableArray<OutputCopy> copies) => copies.IsEmpty
         ? null
         : copies.DistinctBy(copy => copy.To).ToImmutableSortedDictionary(copy => Known.First(k => k.To == copy.To).Name, Show, StringComparer.Ordinal);
 
-    /// <summary>What a client wrote, with what is known of it as it is by now.</summary>
+    /// <summary>Returns the processors that a client wrote, with the supported ones updated to the job's current output copies.</summary>
     public static Processors? Over(Processors? written, ImmutableArray<OutputCopy> copies)
     {
-        // Those that the first release stored copy an answer whole.
+        // BodyOnly is ignored in the comparison, because copies stored by the first release include the whole response.
         if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true }))) return written ?? Show(copies);
         return written.Where(p => WhyNot(p.Key, p.Value) is not null).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(Show(copies) ?? Processors.Empty);
     }

@@ -3,5 +3,5 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>A refusal with the text and the status that Dkron answers with.</summary>
+/// <summary>An error with the text and status code that Dkron would return.</summary>
 public sealed class DkronRefusal(string text, int status = 400) : RefusalException(ProblemKind.BadRequest with { Status = status }, text);

@@ -3,16 +3,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Reads a schedule by Dkron's grammar and says the same in Dcron's: six fields with seconds first, of which both day fields, where both
-/// are restricted, mean "either"; Go durations; <c>~</c> chosen by Dkron's sum of the name; <c>TZ=</c> before the rest.
-/// </summary>
+/// <summary>Converts Dkron schedules to and from Dcron's. Dkron has six fields with seconds first, Go durations, an optional <c>TZ=</c> prefix, and <c>~</c> for a value derived from the job name. If both day fields are restricted, either may match.</summary>
 internal static class DkronSchedule
 {
     private static readonly string[] Descriptors = ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
 
-    /// <param name="parent">A child runs after its parent, whatever its own schedule says; empty: it has none.</param>
-    /// <exception cref="DkronRefusal">The text or the zone is wrong; the message is Dkron's.</exception>
+    /// <param name="parent">Empty if there is none. A job with a parent runs after it, regardless of its own schedule.</param>
+    /// <exception cref="DkronRefusal">The schedule or time zone is invalid. The message matches Dkron's.</exception>
     public static Schedule Read(string text, string timeZone, JobId job, string parent)
     {
         if (text.Length == 0 && parent.Length == 0) throw Wrong("empty spec string");
@@ -24,17 +21,17 @@ internal static class DkronSchedule
         return JobId.TryOf(parent, out var after) ? new AfterSchedule([after], AfterOn.Success, AfterJoin.All) : own;
     }
 
-    /// <summary>The parent, where a job runs after the success of one alone: Dkron knows no other way.</summary>
+    /// <summary>Returns the upstream job if the schedule depends on exactly one job's success, the only dependency that Dkron supports.</summary>
     public static string ParentOf(Schedule schedule) => schedule is AfterSchedule { On: AfterOn.Success, Jobs: [var parent] } ? parent.Value : "";
 
-    /// <summary>A schedule of Dcron's as Dkron would write it, as far as it can: five fields get a second before them.</summary>
+    /// <summary>Formats a schedule in Dkron's syntax where possible. A five-field expression gets a seconds field.</summary>
     public static string Show(Schedule schedule) =>
         ParentOf(schedule).Length > 0 ? ""
         : schedule is CronSchedule && schedule.Text is not ['@', ..] && schedule.Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Length == 5
             ? "0 " + schedule.Text
             : schedule.Text;
 
-    // Every slot that the job's name chooses; a text with a descriptor in it is left alone.
+    // Replaces each '~' with the value that Dkron derives from the job name. Schedules with a descriptor are unchanged.
     private static string Hash(string spec, JobId job)
     {
         if (!spec.Contains('~')) return spec;
@@ -89,7 +86,7 @@ internal static class DkronSchedule
 
         var (day, weekday) = (fields[3], fields[5]);
         if (day.IsStar || weekday.IsStar) return Join(fields, day.Text, weekday.Text);
-        // Either day will do. A half that no date can meet adds nothing.
+        // Either day field may match, so build a union. Omit an alternative that matches no date.
         string[] either = [Join(fields, day.Text, "*"), Join(fields, "*", weekday.Text)];
         var possible = either.Where(half => ScheduleParser.TryParse(half, null, job, out _, out _)).ToList();
         return string.Join(" | ", possible.Count > 0 ? possible : either);
@@ -124,7 +121,7 @@ internal static class DkronSchedule
         }
     }
 
-    /// <param name="fromText">Dkron's parser says it, not its check of the field.</param>
+    /// <param name="fromText">Whether to word the error like Dkron's schedule parser, instead of like its timezone field check.</param>
     private static string? Zone(string zone, bool fromText)
     {
         if (zone is "" or "UTC") return zone.Length == 0 ? null : zone;

@@ -7,10 +7,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>The configuration of Dkron's shell executor, both ways.</summary>
+/// <summary>Converts the configuration of Dkron's shell executor to and from Dcron's.</summary>
 internal static partial class DkronShell
 {
-    // Dkron gives it to every command.
+    // Dkron sets this variable for every command.
     private const string JobVariable = "ENV_JOB_NAME";
 
     private const long LeastMemory = 1L << 20;
@@ -20,8 +20,8 @@ internal static partial class DkronShell
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <exception cref="FormatException">Dkron would accept it and fail at each run; the message says why.</exception>
-    /// <exception cref="DkronRefusal">It cannot be accepted.</exception>
+    /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
+    /// <exception cref="DkronRefusal">The job must be rejected.</exception>
     public static DkronWork Read(DkronJob job)
     {
         var notes = new List<string>();
@@ -64,7 +64,7 @@ internal static partial class DkronShell
         if (job.Config("timeout") is not { } text) return null;
         if (!GoDuration.TryParse(text, out var timeout)) throw new DkronRefusal("Job validation failed: Error parsing job timeout value.");
         if (timeout <= TimeSpan.Zero) return null;
-        // What Dcron counts in whole seconds and days.
+        // Clamp to the range that Dcron supports.
         return timeout < LeastTimeout ? LeastTimeout : timeout > MaxTimeout ? MaxTimeout : timeout;
     }
 
@@ -76,7 +76,7 @@ internal static partial class DkronShell
             throw new DkronRefusal("Job validation failed: Error parsing job memory limit value: it is a number of bytes, or a number and a unit such as 512MB.");
         var power = read.Groups["unit"].Value is { Length: > 0 } unit ? "BKMGT".IndexOf(char.ToUpperInvariant(unit[0]), StringComparison.Ordinal) : 0;
         for (var i = 0; i < power; i++) number *= 1024;
-        // Less than a mebibyte would be none at all to whatever runs.
+        // No process could run with less than 1 MiB.
         return number <= 0 ? null : (long)Math.Clamp(number, LeastMemory, MaxMemory);
     }
 

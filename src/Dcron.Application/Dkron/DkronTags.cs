@@ -4,13 +4,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Tags of a job as Dkron means them: a node must have each of them, <c>value:n</c> asks for n of the nodes that do, and no tags at all
-/// mean every node.
-/// </summary>
+/// <summary>Converts Dkron job tags to and from a target. A node must have every tag, <c>value:n</c> selects n matching nodes, and no tags means all nodes.</summary>
 internal static class DkronTags
 {
-    // What every server of Dkron says of itself unless told otherwise; jobs name it to say "one node, any node".
+    // The default tags of every Dkron server. Jobs use them to mean "any one node".
     private static readonly ImmutableSortedDictionary<string, string> Everywhere = new Dictionary<string, string>
     {
         ["role"] = "dkron",
@@ -19,8 +16,8 @@ internal static class DkronTags
         ["server"] = "true",
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    /// <param name="known">Names of tags that some node of this cluster has: those are taken literally.</param>
-    /// <exception cref="DkronRefusal">A count is none: no node would ever be chosen.</exception>
+    /// <param name="known">Whether any node in this cluster has a tag with that name. Such a tag is matched literally.</param>
+    /// <exception cref="DkronRefusal">A node count is invalid, so no node would ever be chosen.</exception>
     public static Target Read(ImmutableSortedDictionary<string, string>? tags, Func<string, bool> known)
     {
         var wanted = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -35,7 +32,7 @@ internal static class DkronTags
         return new Target(wanted.ToImmutable(), least);
     }
 
-    /// <summary>Tags that mean this target; null where there are none. Any one node without a tag cannot be said.</summary>
+    /// <summary>Returns null if the target has no tags. Dkron cannot express "any one node" without a tag.</summary>
     public static ImmutableSortedDictionary<string, string>? Show(Target target)
     {
         if (target.Tags.IsEmpty) return null;

@@ -7,20 +7,17 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// A job that a Dkron client sent, as a definition. Parts that it sent back as they were shown are left as they are, so that a client
-/// which knows only Dkron's fields resets none of Dcron's.
-/// </summary>
-/// <param name="Notes">What is kept without effect.</param>
+/// <summary>A Dkron job translated to a definition. Parts that the client sent back unchanged keep their stored values, so that a Dkron client does not reset Dcron-only fields.</summary>
+/// <param name="Notes">Describes settings that are stored but have no effect.</param>
 public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<string> Notes)
 {
     public const string NoParent = "specified parent job not found";
 
     private const int MaxRetries = 99;
 
-    /// <param name="stored">The job as it is; null: it is new.</param>
-    /// <param name="knownTag">Whether some node has a tag of that name.</param>
-    /// <exception cref="DkronRefusal">It is not acceptable; the text is Dkron's where Dkron would refuse it too.</exception>
+    /// <param name="stored">The existing job, or null for a new one.</param>
+    /// <param name="knownTag">Whether any node has a tag with that name.</param>
+    /// <exception cref="DkronRefusal">The job is invalid. The text matches Dkron's if Dkron would also reject it.</exception>
     public static DkronTranslation Of(DkronJob sent, JobView? stored, Func<string, bool> knownTag, DateTimeOffset now)
     {
         var name = Name(sent);
@@ -28,7 +25,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         var schedule = SameSchedule(sent, shown) ? stored!.Definition.Schedule : DkronSchedule.Read(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
         if (sent.Concurrency is not (DkronJob.Allow or DkronJob.Forbid or "")) throw Invalid("invalid concurrency policy value, use \"allow\" or \"forbid\"");
 
-        // What could not run when it was sent may do so by now.
+        // Translate unsupported work again, because it may be supported by now.
         var sameWork = shown is not null && stored!.Definition.Work is not ForeignWork && shown.Executor == sent.Executor && DkronJob.Same(shown.ExecutorConfig, sent.ExecutorConfig);
         var work = sameWork ? new DkronWork(stored!.Definition.Work, stored.Definition.Timeout, []) : DkronWork.Read(sent);
         var definition = (stored?.Definition ?? new JobDefinition { Name = name, Schedule = schedule, Work = work.Work }) with
@@ -80,20 +77,20 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     private static bool SameSchedule(DkronJob sent, DkronJob? shown) =>
         shown is not null && shown.Schedule == sent.Schedule && shown.TimeZone == sent.TimeZone && shown.ParentJob == sent.ParentJob;
 
-    // Dkron knows no queue and no replacing: a job that has one keeps it, whatever else its client changes.
+    // Dkron has no queue or replace policy, so a job that has one keeps it while its concurrency is "forbid".
     private static OverlapPolicy Overlap(DkronJob sent, JobView? stored) =>
         sent.Concurrency != DkronJob.Forbid ? OverlapPolicy.Allow
         : stored is { Definition.Overlap: not OverlapPolicy.Allow } ? stored.Definition.Overlap
         : OverlapPolicy.Skip;
 
-    // The grace period of @after comes and goes with that schedule. A policy that was set through another interface stays.
+    // The grace period of @after is set and removed with that schedule. A policy from another interface is kept.
     private static MisfirePolicy Misfire(DkronJob sent, DkronJob? shown, MisfirePolicy stored) =>
         SameSchedule(sent, shown) ? stored : DkronAfter.Of(sent)?.Misfire ?? (DkronAfter.Of(shown)?.Misfire == stored ? MisfirePolicy.Default : stored);
 
     private static RetryPolicy Retry(long retries) => retries switch
     {
         0 => RetryPolicy.None,
-        // Dkron tries again almost at once.
+        // Dkron retries almost immediately.
         <= MaxRetries => new RetryPolicy((int)retries + 1, TimeSpan.FromMilliseconds(500), 2, TimeSpan.FromMinutes(1)),
         _ => throw Invalid($"retries is more than {MaxRetries}"),
     };
@@ -105,7 +102,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         return DkronExtraFields.Between(
             sent with
             {
-                // What is stored wins over what is sent, as in Dkron; the counters only ever grow.
+                // As in Dkron, stored values take precedence and counters never decrease.
                 Status = stored is null ? sent.Status : before.Job.Status,
                 DependentJobs = shown?.DependentJobs is { IsEmpty: false } ? before.Job.DependentJobs : sent.DependentJobs,
                 SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
@@ -122,7 +119,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         return counted is null || latest > counted ? latest : null;
     }
 
-    // Whatever comes in by this door must be able to go out and in by the native one.
+    // A job saved through the Dkron API must survive an export and import through the native API.
     private static void Check(JobDefinition definition)
     {
         using var json = JsonDocument.Parse(JobDocument.ToJson(definition));
@@ -130,7 +127,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             throw Invalid(string.Join("; ", problems.Take(5).Select(p => $"{p.Field} {p.Message}")));
     }
 
-    // Each note is a header, and clients and proxies take only so many.
+    // Each note is a response header, and clients and proxies limit their number.
     private const int MaxChildren = 5;
 
     private static IEnumerable<string> WithoutEffect(DkronJob sent, JobView? stored)

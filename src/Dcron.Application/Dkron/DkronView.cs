@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Shows a job of Dcron's as Dkron would: what its definition says, and over it what a Dkron client wrote in other words.</summary>
+/// <summary>Presents a job in Dkron's format: derived from its definition, with the original spelling of a Dkron client where that still applies.</summary>
 internal static class DkronView
 {
     /// <summary>The metadata key that marks a watched job, so that a copy or a backup of it is never saved as an ordinary job.</summary>
@@ -16,7 +16,7 @@ internal static class DkronView
         return Over(Plain(definition), carried, definition) with
         {
             Disabled = view.Pause is { Rule: null },
-            // In the order in which a client has written them.
+            // Keeps the order in which the client listed them.
             DependentJobs = [.. (carried.Job.DependentJobs ?? []).Union(view.Followers.Select(f => f.Value))],
             Status = Status(view) ?? carried.Job.Status,
             SuccessCount = tally.Succeeded + carried.Job.SuccessCount,
@@ -27,7 +27,7 @@ internal static class DkronView
         };
     }
 
-    /// <summary>What the definition alone says, without what it carries.</summary>
+    /// <summary>Converts the definition alone, ignoring its stored Dkron fields.</summary>
     public static DkronJob Plain(JobDefinition job)
     {
         var (executor, config) = DkronWork.Show(job);
@@ -79,7 +79,7 @@ internal static class DkronView
         }
     }
 
-    // Dkron's word for the latest firing. What was skipped or cancelled before it began left no execution there.
+    // Dkron's status for the latest execution. Skipped and cancelled ones are ignored, because Dkron would not record them.
     private static string? Status(JobView view)
     {
         foreach (var last in view.Last)
@@ -91,7 +91,7 @@ internal static class DkronView
         return null;
     }
 
-    // Dkron shows the start of a job that is not to run yet, and goes on showing a disabled one's next time. The schedule of a quarantined one may fail whoever asks it.
+    // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's schedule may throw.
     private static DateTimeOffset? Next(JobView view, DateTimeOffset now) =>
         view.Definition.StartsAt > now ? view.Definition.StartsAt
         : view.Pause is null && !view.Next.IsEmpty ? view.Next[0]

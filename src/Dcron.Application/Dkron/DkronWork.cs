@@ -5,15 +5,15 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>What a job of Dkron's does, in Dcron's terms.</summary>
-/// <param name="Timeout">Of the whole job; null: none.</param>
-/// <param name="Notes">What of the configuration has no effect here, or another one.</param>
+/// <summary>A Dkron job's executor configuration, translated to Dcron work.</summary>
+/// <param name="Timeout">The job's timeout, or null for none.</param>
+/// <param name="Notes">Describes settings that are ignored or behave differently in Dcron.</param>
 internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArray<string> Notes)
 {
     private static readonly ImmutableSortedDictionary<string, string> NoConfig = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>What Dkron accepts and then fails to run becomes work that fails with the reason.</summary>
-    /// <exception cref="DkronRefusal">It cannot be accepted at all.</exception>
+    /// <summary>A configuration that Dkron accepts but cannot run becomes work that fails with the reason.</summary>
+    /// <exception cref="DkronRefusal">The job must be rejected.</exception>
     public static DkronWork Read(DkronJob job)
     {
         try
@@ -34,8 +34,8 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
         }
     }
 
-    /// <summary>Executor and configuration that mean this work, as far as Dkron can say it.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The kind of work has no form in Dkron's terms.</exception>
+    /// <summary>Returns the closest Dkron executor and configuration for the job's work.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The kind of work has no Dkron equivalent.</exception>
     public static (string Executor, ImmutableSortedDictionary<string, string>? Config) Show(JobDefinition job) => job.Work switch
     {
         ShellWork shell => ("shell", DkronShell.Show(shell, job)),

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Durations as Go reads and writes them: <c>1h30m</c>, <c>1.5h</c>, <c>300ms</c>, with a sign before all of it.</summary>
+/// <summary>Go's duration format: <c>1h30m</c>, <c>1.5h</c> or <c>300ms</c>, with an optional leading sign.</summary>
 internal static class GoDuration
 {
-    /// <summary>In ticks: Go's own bound, some 292 years.</summary>
+    /// <summary>Go's limit of about 292 years.</summary>
     private const decimal Max = long.MaxValue / 100;
 
     // Longer names first: "ms" is not "m".
@@ -28,7 +28,7 @@ internal static class GoDuration
         while (!rest.IsEmpty)
         {
             if (!TakeNumber(ref rest, out var number) || !TakeUnit(ref rest, out var unit)) return false;
-            // Before they are multiplied, which might be too much for any number.
+            // Check before multiplying, which could overflow.
             if (number > Max / unit) return false;
             ticks += number * unit;
             if (ticks > Max) return false;
@@ -38,7 +38,7 @@ internal static class GoDuration
         return true;
     }
 
-    /// <summary>As Go prints it: <c>1h0m0s</c>, <c>1m30s</c>, <c>1.5s</c>.</summary>
+    /// <summary>Formats like Go: <c>1h0m0s</c>, <c>1m30s</c>, <c>1.5s</c>.</summary>
     public static string Format(TimeSpan duration)
     {
         var seconds = (duration.Ticks % TimeSpan.TicksPerMinute / (decimal)TimeSpan.TicksPerSecond).ToString("0.#######", CultureInfo.InvariantCulture);

@@ -5,17 +5,14 @@ using System.Text.Unicode;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Reads JSON with the leniency of Go's decoder, on which Dkron's clients rely: the first value of the body counts and what follows is
-/// not looked at, bytes that are no UTF-8 become U+FFFD, and no content type is asked for.
-/// </summary>
+/// <summary>Reads JSON as leniently as Go's decoder, which Dkron clients rely on: data after the first value is ignored, invalid UTF-8 becomes U+FFFD, and no content type is required.</summary>
 public static class GoJson
 {
     public const int MaxBytes = 1024 * 1024;
 
     private const int MaxDepth = 64;
 
-    /// <exception cref="GoJsonException">The body holds no JSON value, or is too large.</exception>
+    /// <exception cref="GoJsonException">The body is not JSON, or is too large.</exception>
     public static async Task<JsonDocument> ReadAsync(Stream body, int maxBytes, CancellationToken cancel)
     {
         var bytes = await ReadAllAsync(body, maxBytes, cancel);
@@ -23,7 +20,7 @@ public static class GoJson
         return Parse(bytes);
     }
 
-    /// <exception cref="GoJsonException">The text holds no JSON value.</exception>
+    /// <exception cref="GoJsonException">The text is not JSON.</exception>
     public static JsonDocument Parse(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Trim(" \t\r\n"u8).IsEmpty) throw new GoJsonException("EOF");
@@ -38,7 +35,7 @@ public static class GoJson
         }
     }
 
-    /// <exception cref="GoJsonException">Half of a surrogate pair is no text.</exception>
+    /// <exception cref="GoJsonException">The string contains an unpaired surrogate.</exception>
     public static string TextOf(JsonElement element, string field)
     {
         try
@@ -51,7 +48,7 @@ public static class GoJson
         }
     }
 
-    /// <exception cref="GoJsonException">Half of a surrogate pair is no text.</exception>
+    /// <exception cref="GoJsonException">The name contains an unpaired surrogate.</exception>
     public static string NameOf(JsonProperty member)
     {
         try
@@ -64,7 +61,6 @@ public static class GoJson
         }
     }
 
-    /// <exception cref="GoJsonException">Always.</exception>
     public static GoJsonException Mismatch(JsonElement element, string field, string goType)
     {
         var kind = element.ValueKind switch
@@ -93,5 +89,5 @@ public static class GoJson
     }
 }
 
-/// <summary>The JSON cannot be taken; the message is what Dkron's reader would say.</summary>
+/// <summary>Invalid JSON. The message matches that of Dkron's decoder.</summary>
 public sealed class GoJsonException(string message) : Exception(message);

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>Times as Go writes and reads them in JSON: RFC 3339 with as many digits of a second as it takes, and the year 1 for "never".</summary>
+/// <summary>Go's JSON time format: RFC 3339 with as many fractional digits as needed, and year 1 for "never".</summary>
 public static class GoTime
 {
-    /// <summary>Go's zero time, which stands for a time that there is none of.</summary>
+    /// <summary>Go's zero time, which means "no time".</summary>
     public const string Zero = "0001-01-01T00:00:00Z";
 
     private const string WithOffset = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
@@ -14,14 +14,14 @@ public static class GoTime
 
     public static string Format(DateTimeOffset time) => Instants.ExactText(time);
 
-    /// <summary>In a zone; null: UTC. A zone that is UTC at that time gives <c>Z</c>, as in Go.</summary>
+    /// <summary>Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as <c>Z</c>.</summary>
     public static string Format(DateTimeOffset time, TimeZoneInfo? zone)
     {
         var local = zone is null ? time : TimeZoneInfo.ConvertTime(time, zone);
         return local.Offset == TimeSpan.Zero ? Format(time) : local.ToString(WithOffset, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>RFC 3339. The zero time is read as null.</summary>
+    /// <summary>Parses RFC 3339. The zero time becomes null.</summary>
     public static bool TryParse(string text, out DateTimeOffset? time)
     {
         time = null;
@@ -31,7 +31,7 @@ public static class GoTime
         return true;
     }
 
-    /// <summary>RFC 3339, or the form of HTML's date fields without seconds, which is UTC.</summary>
+    /// <summary>Also accepts the format of HTML date inputs, without seconds, as UTC.</summary>
     public static bool TryParseLoosely(string text, out DateTimeOffset? time)
     {
         if (TryParse(text, out time)) return true;
@@ -40,7 +40,7 @@ public static class GoTime
         return true;
     }
 
-    // Go writes nine digits; seven is what there is room for.
+    // Go writes up to nine fractional digits, but .NET supports only seven.
     private static string CutFraction(string text)
     {
         var dot = text.IndexOf('.', StringComparison.Ordinal);

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>What was wrong with a body, in words for people.</summary>
+/// <summary>Helpers for readable error messages about JSON bodies.</summary>
 public static class JsonText
 {
     public static string KindOf(JsonElement value) => value.ValueKind switch
@@ -15,7 +15,7 @@ public static class JsonText
         _ => "a boolean",
     };
 
-    /// <summary>A member that is there and not null. None where a name in the object is no Unicode: its reader will refuse it for that.</summary>
+    /// <summary>Returns null if the member is missing or null, or if the object has a name with invalid Unicode, which its reader rejects later.</summary>
     public static JsonElement? MemberOf(JsonElement root, string name)
     {
         try
@@ -28,10 +28,10 @@ public static class JsonText
         }
     }
 
-    /// <summary>What the reader stumbled on and where, lines and bytes counted from 1.</summary>
+    /// <summary>Describes a parse error with its 1-based line and byte position.</summary>
     public static string Explain(JsonException e)
     {
-        // The reader appends its position to the message, counted from 0.
+        // Remove the 0-based position that the reader appends to its message.
         var what = e.Message.Split(" LineNumber:", 2)[0].Split(" Path:", 2)[0].TrimEnd(' ', '|');
         return e.LineNumber is { } line && e.BytePositionInLine is { } at
             ? $"The body is not acceptable JSON at line {line + 1}, byte {at + 1}: {Excerpt.Within(what, 300)}"

@@ -3,14 +3,10 @@ using System.Text;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Splits a command line as Dkron does for commands without a shell: quotes and backslashes, no variables, and nothing behind the first
-/// unquoted <c>; &amp; | &lt; &gt;</c>, which only a shell would understand. What such a shell would run, between backticks or in <c>$(...)</c>,
-/// is part of a word as it stands.
-/// </summary>
+/// <summary>Splits a command line as Dkron does for commands without a shell. It handles quotes and backslashes, expands no variables, and stops at the first unquoted <c>; &amp; | &lt; &gt;</c>. Command substitutions (backticks and <c>$(...)</c>) are kept as literal text.</summary>
 public static class ShellWords
 {
-    /// <param name="cutAt">The character behind which nothing was read; null: all was.</param>
+    /// <param name="cutAt">The character at which parsing stopped, or null if the whole line was read.</param>
     /// <exception cref="FormatException">The line cannot be split; the message says why.</exception>
     public static ImmutableArray<string> Split(string line, out char? cutAt)
     {
@@ -49,7 +45,7 @@ public static class ShellWords
             else if (c is ';' or '&' or '|' or '<' or '>')
             {
                 cutAt = c;
-                // The 2 of "2>" belongs to what is cut off.
+                // The 2 in "2>" is part of the redirection, so drop it too.
                 if (c == '>' && word?.ToString().All(char.IsAsciiDigit) == true) word = null;
             }
             else if (c == '`' || (c == '(' && word is not null && word[^1] == '$'))
@@ -73,7 +69,7 @@ public static class ShellWords
         return words.ToImmutable();
     }
 
-    /// <summary>A line that <see cref="Split"/> takes apart into these words.</summary>
+    /// <summary>The inverse of <see cref="Split"/>.</summary>
     public static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
     private static char Escaped(char c) => c switch { 't' => '\t', 'n' => '\n', _ => c };

@@ -3,18 +3,18 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Errors;
 
-/// <summary>A use case refuses the request. The message says why, and each interface renders it in its own format.</summary>
+/// <summary>A use case rejected the request. The message gives the reason, and each interface renders it in its own format.</summary>
 public class RefusalException(ProblemKind kind, string message) : Exception(message)
 {
     public ProblemKind Kind => kind;
 
-    /// <summary>The invalid fields; empty: the refusal is not about a field.</summary>
+    /// <summary>The invalid fields. Empty if the error is not about a field.</summary>
     public IReadOnlyList<Problem> Fields { get; init; } = [];
 
-    /// <summary>A safety check failed, which the caller may override.</summary>
+    /// <summary>Whether the error is a failed safety check, which the caller may override.</summary>
     public bool CanBeForced { get; init; }
 
-    /// <summary>The caller is not authenticated, or no longer.</summary>
+    /// <summary>Whether the caller's credentials are missing or no longer valid.</summary>
     public bool SignedOut => kind == ProblemKind.Unauthenticated || kind == ProblemKind.TooManyAttempts;
 
     /// <summary>Authentication or authorization failed.</summary>
@@ -25,7 +25,7 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
 
     public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
-    /// <exception cref="InvalidOperationException">The reply is not one by which an unconditional command is refused.</exception>
+    /// <exception cref="InvalidOperationException">The reply is not a rejection of an unconditional command.</exception>
     public static RefusalException Of(JobReply reply) => reply switch
     {
         JobReply.NotFound missing => NotFound(missing.Job),

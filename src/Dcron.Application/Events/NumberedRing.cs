@@ -1,9 +1,6 @@
 namespace Dcron.Application.Events;
 
-/// <summary>
-/// The last things of a kind, numbered in the order in which they came. Readers go at their own pace: one that is slow costs nobody anything,
-/// and is told that it missed some when it falls behind by more than the ring holds. Safe for many threads.
-/// </summary>
+/// <summary>A thread-safe ring buffer of sequentially numbered items. A slow reader never blocks writers or other readers, and learns when it has missed items.</summary>
 public class NumberedRing<T>(int capacity)
     where T : INumbered
 {
@@ -17,7 +14,7 @@ public class NumberedRing<T>(int capacity)
         get { lock (gate) return this.last; }
     }
 
-    /// <param name="make">Makes what is kept of the number and of what came.</param>
+    /// <param name="make">Creates the stored item from its number and the input.</param>
     public void Add<TCome>(IReadOnlyCollection<TCome> come, Func<long, TCome, T> make)
     {
         TaskCompletionSource waiting;
@@ -35,9 +32,9 @@ public class NumberedRing<T>(int capacity)
         waiting.TrySetResult();
     }
 
-    /// <summary>What came after <paramref name="number"/>, at most <paramref name="limit"/>.</summary>
-    /// <param name="missed">Some after it are not in the ring any more.</param>
-    /// <param name="changed">Ends when there are others.</param>
+    /// <summary>Returns up to <paramref name="limit"/> items after <paramref name="number"/>.</summary>
+    /// <param name="missed">Whether some of those items have already been overwritten.</param>
+    /// <param name="changed">Completes when more items are added.</param>
     public IReadOnlyList<T> After(long number, int limit, out bool missed, out Task changed)
     {
         lock (gate)
@@ -55,7 +52,7 @@ public class NumberedRing<T>(int capacity)
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
-/// <summary>It knows its place in a ring.</summary>
+/// <summary>An item that knows its sequence number in a ring buffer.</summary>
 public interface INumbered
 {
     long Number { get; }

@@ -4,10 +4,10 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>Updates as the event stream shows them. The names of types are a contract: they are never changed or used again.</summary>
+/// <summary>Serializes updates for the event stream. The type names are a public contract: never rename or reuse one.</summary>
 public static class UpdateJson
 {
-    /// <summary>All types, as <c>?type=</c> takes them.</summary>
+    /// <summary>All values that <c>?type=</c> accepts.</summary>
     public static readonly string[] Types =
         ["job-changed", "attempt-started", "attempt-finished", "due-times-skipped", "node-up", "node-gone", "term-began", "scheduler-silent"];
 
@@ -24,7 +24,7 @@ public static class UpdateJson
         _ => throw new ArgumentOutOfRangeException(nameof(update), update, "The event stream does not support this update type."),
     };
 
-    /// <summary>The job that it is about; null: it is about none.</summary>
+    /// <summary>Returns null if the update is not about a job.</summary>
     public static JobId? JobOf(Update update) => update switch
     {
         Update.JobChanged u => u.Job,

@@ -5,7 +5,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>Puts what the cluster publishes into this node's ring; one on every api-role node, at /user/events.</summary>
+/// <summary>Adds the cluster's published updates to this node's ring buffer. Runs on every API node, at /user/events.</summary>
 public sealed class UpdateListener : UntypedActor
 {
     public const string Name = "events";

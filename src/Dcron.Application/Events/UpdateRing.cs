@@ -2,8 +2,8 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>The last updates that this node has heard.</summary>
-/// <param name="generation">What tells the numbers of this process from those of another node, or of this one before a restart.</param>
+/// <summary>The latest updates that this node has received.</summary>
+/// <param name="generation">Distinguishes this process's sequence numbers from those of other nodes and of earlier processes.</param>
 public sealed class UpdateRing(string generation, int capacity = UpdateRing.DefaultCapacity) : NumberedRing<NumberedUpdate>(capacity)
 {
     public const int DefaultCapacity = 10_000;
@@ -13,7 +13,7 @@ public sealed class UpdateRing(string generation, int capacity = UpdateRing.Defa
     public void Add(UpdateBatch batch) => Add(batch.Updates, (number, update) => new NumberedUpdate(number, update));
 }
 
-/// <summary>An update and its place in the ring. Written as JSON once, however many watch.</summary>
+/// <summary>An update with its sequence number. It is serialized once for all clients.</summary>
 public sealed class NumberedUpdate(long number, Update update) : INumbered
 {
     private string? json;

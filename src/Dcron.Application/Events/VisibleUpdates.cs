@@ -7,12 +7,12 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>Picks the updates for one watcher who is limited to labels: those about their jobs, and those about none.</summary>
+/// <summary>Filters updates for one label-restricted client, keeping those about its jobs and those about no job.</summary>
 public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     private const int LookupsAtOnce = 32;
 
-    // An update comes sooner than the picture that has its change.
+    // An update arrives before the read model reflects it.
     private static readonly TimeSpan PictureWithin = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<JobId, (VisibleJob? Seen, long At)> changed = [];
@@ -47,7 +47,7 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         _ => null,
     };
 
-    // A run that was due before its job was created is a backfill or a predecessor's. The guarded client finds only the former.
+    // A run that was due before its job was created is either a backfill or belongs to an earlier job with that name. The guarded client finds only backfills.
     private async Task<bool> IsVisibleAsync(ExecutionId run, CancellationToken cancel)
     {
         try
@@ -74,7 +74,7 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         }
     }
 
-    /// <summary>The watcher's job of a name: either present, or deleted a moment ago.</summary>
+    /// <summary>A job that the client may see, which either exists or was just deleted.</summary>
     private sealed record VisibleJob(JobView? Present, DeletedJob? Deleted)
     {
         public static VisibleJob? Of(JobView? job) => job is null ? null : new VisibleJob(job, null);

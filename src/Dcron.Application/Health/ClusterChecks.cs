@@ -8,12 +8,12 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Health;
 
-/// <summary>The findings about the scheduler and its store. Pure.</summary>
+/// <summary>Pure functions that compute findings about the scheduler and its store.</summary>
 internal static class ClusterChecks
 {
     private const string CheckStore = "Check the store (disk, database or etcd)";
 
-    /// <summary>For a check whose question got no answer.</summary>
+    /// <summary>The finding for a check that got no response.</summary>
     public static Finding Unanswered(string check, string why) => new(check, "no-response", Severity.Critical, why, check switch
     {
         "cluster" => "Check that node's log for the seed nodes that it cannot join.",
@@ -53,7 +53,7 @@ internal static class ClusterChecks
         if (found.FirstOrDefault(one => one.Failing is not null) is { } failing)
             return Warning("history-failing", $"History writes have been failing since {failing.Since:u}. {failing.Failing}");
 
-        // All are shown, since a rejected record or an eviction is reported for long and must not hide a later problem.
+        // Show all warnings: a rejected record or an eviction is reported for a long time, and must not hide a later problem.
         string[] warnings =
         [
             .. First(one => one.CleanupFailure),

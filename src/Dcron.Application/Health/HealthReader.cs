@@ -13,19 +13,19 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Gathers the facts of the health checks, and returns the one list of findings. A question without an answer is a finding too.</summary>
+/// <summary>Runs the health checks and returns their findings. A check that gets no response also yields a finding.</summary>
 public sealed class HealthReader(
     CallerViews views, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IAlertClient alerts, ChannelList channels,
     IServiceProvider services, TimeProvider clock)
 {
-    // A probe that waits longer has usually given up already.
+    // Most probe clients time out if a response takes longer.
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>All findings that the caller may see.</summary>
     public Task<HealthReport> ReadAsync(Caller caller, CancellationToken cancel) => ReadAsync(caller, ReportTimeout, isProbe: false, cancel);
 
-    /// <summary>The findings that cost little. Of jobs, it has only those that are not running.</summary>
+    /// <summary>Runs only the cheap checks. The job findings cover only jobs that are not running.</summary>
     public Task<HealthReport> ProbeAsync(CancellationToken cancel) => ReadAsync(Caller.Anybody, ProbeTimeout, isProbe: true, cancel);
 
     private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)

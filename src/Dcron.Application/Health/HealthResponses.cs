@@ -3,10 +3,10 @@ using Dcron.Core.Findings;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Maps the list of findings to responses.</summary>
+/// <summary>Maps findings to responses.</summary>
 public static class HealthResponses
 {
-    // The API must stay in the load balancer for any other problem, since that is repaired through it.
+    // Only these checks affect readiness. Other problems are repaired through the API, so it must stay in the load balancer.
     private static readonly string[] DecideReadiness = ["cluster", "scheduler", "journal", "cron"];
 
     public static FindingsResponse ToResponse(this HealthReport report) => new(
@@ -15,7 +15,7 @@ public static class HealthResponses
     public static FindingResponse ToResponse(this Finding finding) =>
         new(finding.Check, finding.Code, finding.Severity.ToString().ToLowerInvariant(), finding.Subject, finding.Cause, finding.Remedy, finding.Since);
 
-    /// <param name="hasDetails">False for a caller without a token, such as a load balancer, which gets no names.</param>
+    /// <param name="hasDetails">False for an unauthenticated caller, such as a load balancer, which must not see names.</param>
     public static HealthResponse ToReadiness(this HealthReport report, bool hasDetails)
     {
         var checks = report.Findings.GroupBy(finding => finding.Check).ToDictionary(same => same.Key, same => ToCheck([.. same], hasDetails));
@@ -32,7 +32,7 @@ public static class HealthResponses
             : new HealthCheckItem(worst.IsProblem ? "warning" : "ok", detail, isCritical);
     }
 
-    // No job is named: the caller may be limited to labels.
+    // Names no jobs, because the caller may be label-restricted.
     private static string SummaryOf(List<Finding> work) => work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
     {
         [] => $"Jobs are not running: {string.Join(", ", work.Where(one => one.Job is not null).Select(one => one.Code).Distinct())}",

@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Health;
 
-/// <summary>The findings about jobs, and about whether anybody hears of them. Pure.</summary>
+/// <summary>Pure functions that compute findings about jobs, alerts and notification channels.</summary>
 internal static class JobChecks
 {
     private static readonly Finding[] Passed =
@@ -18,7 +18,7 @@ internal static class JobChecks
     public static IEnumerable<Finding> Of(IReadOnlyList<JobView> jobs, JobBlockers blockers, Func<JobId, bool> exists)
     {
         var failing = JobsHealth.Of(jobs, blockers).Failing.Select(job => job.Finding);
-        // A job that is paused, or runs after any of several jobs, is not blocked by a missing one.
+        // A missing upstream job does not block a job that is paused, or that runs after any one of several jobs.
         var lost = from job in jobs
                    let missing = LostParents.Of(job.Definition, exists)
                    where !missing.IsEmpty && blockers.Find(job)?.Reason != MissReason.UpstreamMissing
@@ -26,7 +26,7 @@ internal static class JobChecks
                    {
                        Remedy = MissReason.UpstreamMissing.Remedy(""),
                    };
-        // Such a schedule may be intended, and must not keep the cluster degraded.
+        // Only advice: such a schedule may be intended, and must not keep the cluster degraded.
         var schedules = from job in jobs
                         where job.Definition.Crontab is null
                         from warning in ScheduleWarnings(job).Take(1)
@@ -34,7 +34,7 @@ internal static class JobChecks
         return JobFindings.Limit(failing.Concat(lost).Concat(schedules));
     }
 
-    /// <summary>Adds a passed check for each of the job checks that has no finding.</summary>
+    /// <summary>Adds an OK finding for each job check that found no problem.</summary>
     public static IEnumerable<Finding> WithPassed(List<Finding> found, int checks = int.MaxValue) =>
         found.Concat(Passed.Take(checks).Where(passed => !found.Exists(one => one.Check == passed.Check)));
 

@@ -6,14 +6,14 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Health;
 
-/// <summary>The findings about nodes. Pure.</summary>
+/// <summary>Pure functions that compute findings about nodes.</summary>
 internal static class NodeChecks
 {
-    // Bounded, because a node that was replaced under another name never returns.
+    // The warning expires, because a node that was replaced under another name never returns.
     private const int DownedWarningHours = 24;
 
-    /// <summary>Of the node that answers.</summary>
-    /// <param name="hidesCause">A crontab's problems name the files of every team.</param>
+    /// <summary>Checks the crontabs of the responding node.</summary>
+    /// <param name="hidesCause">Set for label-restricted callers, because crontab problems name every team's files.</param>
     public static IEnumerable<Finding> OfCron(NodeCrontabs crontabs, bool hidesCause)
     {
         if (crontabs.WhyNoLineRuns is { } why)
@@ -34,7 +34,7 @@ internal static class NodeChecks
 
     public static bool IsAway(NodeView node) => node.Status is "unreachable" or "down";
 
-    /// <param name="list">Null: the cluster keeps none, or no scheduler responds.</param>
+    /// <param name="list">The membership table. Null if the cluster has none, or no scheduler responds.</param>
     public static IEnumerable<Finding> Of(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
     {
         List<NodeView> nodes = [.. all];
@@ -75,7 +75,7 @@ internal static class NodeChecks
             return Warning("clocks", "clock-skew", wrong, _ => each, "Synchronize the clocks with NTP. Each node starts jobs by its own clock.");
         }
 
-        // Only executors report their time, and only once they have found the scheduler's node. A single node has no clock to differ from.
+        // Only executors report their time, once they have found the scheduler's node. A single node cannot have clock skew.
         const string remedy = "A new node is measured within seconds. If this persists, check that the node is reachable.";
         return nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null) is { Count: > 0 } unknown
             ? Warning("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
@@ -90,7 +90,7 @@ internal static class NodeChecks
         return new("versions", "versions-differ", Severity.Warning, each, "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.");
     }
 
-    // Every key counts, including those of a later release.
+    // Reports every problem key, including unknown ones from a later release.
     private static IEnumerable<Finding> Reported(List<NodeView> nodes) =>
         nodes.SelectMany(node => node.Problems.Keys).Distinct().SelectMany(check => Reported(check, nodes.FindAll(node => node.Problems.ContainsKey(check))));
 
@@ -99,7 +99,7 @@ internal static class NodeChecks
         // Each machine has its own files, so one example is not enough.
         if (check is "crontabs" or NodeProblems.Security)
         {
-            // Work runs on an exposed node, so it is not unhealthy.
+            // A node with a security problem still runs work, so this is only advice.
             var severity = check == NodeProblems.Security ? Severity.Advice : Severity.Warning;
             return from same in NodeProblems.ByProblem(affected.Select(node => (node.Name, (string?)node.Problems[check])))
                    select new Finding(check, $"{check}-problem", severity, $"on {NameList.Some([.. same])}: {same.Key}", "").OfNodes([.. same]);

@@ -4,20 +4,20 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Why a node runs only its plain crontab lines, as findings and as an outage. Thread-safe.</summary>
+/// <summary>Reports why a node runs only its per-node crontab lines, as findings and as an outage. Thread-safe.</summary>
 public sealed class StandaloneStatus(string node) : IOutageProbe
 {
     private const string Retries = "Plain crontab lines keep running, and the node retries at least once a minute.";
 
     private volatile Failure latest = new(NodeExitCode.Internal, "");
 
-    /// <summary>No other node knows the cause.</summary>
+    /// <summary>Always true, because no other node knows the cause.</summary>
     public bool IsSpokesman => true;
 
-    /// <param name="code">With which a node without crontabs would have exited.</param>
+    /// <param name="code">The exit code that a node without crontabs would have used.</param>
     public void Set(NodeExitCode code, string cause) => latest = new(code, NodeProblems.Shorten(Redaction.HideInText(cause)));
 
-    /// <param name="hasDetails">False for a caller who cannot be authenticated, and learns only the kind of failure.</param>
+    /// <param name="hasDetails">False for an unauthenticated caller, who learns only the kind of failure.</param>
     public HealthReport Report(bool hasDetails)
     {
         var (code, cause) = latest;

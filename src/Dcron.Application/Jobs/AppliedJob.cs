@@ -3,16 +3,16 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Jobs;
 
-/// <summary>What became of one document of a request, or of one job that was deleted because it was not among them.</summary>
-/// <param name="Item">Its place in the request, from 1; null: it was not in it.</param>
+/// <summary>The result for one document of a bulk apply, or for one job that was pruned.</summary>
+/// <param name="Item">The 1-based position in the request, or null for a pruned job.</param>
 /// <param name="Result">One of <see cref="Words"/>.</param>
-/// <param name="Problems">Why it was refused; empty: it was not.</param>
+/// <param name="Problems">Why the document was rejected. Empty if it was applied.</param>
 public sealed record AppliedJob(int? Item, string Job, string Result, IReadOnlyList<Problem> Problems, IReadOnlyList<string> Unreached)
 {
-    /// <summary>What keeps the job, or those that run after it, from doing as they say.</summary>
+    /// <summary>Problems that may keep the job or its dependent jobs from running as defined.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The calendar that the document is; null: it is a job.</summary>
+    /// <summary>The calendar's name, or null if the document is a job.</summary>
     public string? Calendar { get; init; }
 
     public static readonly string[] Words = ["created", "changed", "unchanged", "deleted", "refused"];

@@ -8,10 +8,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Jobs;
 
-/// <summary>Runs due times of the past that have no execution.</summary>
+/// <summary>Runs past due times that have no execution.</summary>
 public sealed class BackfillService(GuardedClient client)
 {
-    /// <summary>Finds the missing due times. The command takes as many of them as one backfill can.</summary>
+    /// <summary>Finds the missing due times. The command includes as many as one backfill allows.</summary>
     public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
     {
         var definition = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition;
@@ -45,12 +45,12 @@ public sealed class BackfillService(GuardedClient client)
             throw RefusalException.Invalid(new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To)));
         }
 
-        // An empty plan already says that nothing would run, and programs ask for one to learn that nothing is missing.
+        // A dry run with an empty plan is not an error: clients use it to check that nothing is missing.
         if (!dryRun || !command.Due.IsEmpty) await SendAsync(dryRun ? client.DryRun() : client, command with { MaxParallel = maxParallel }, plan, cancel);
         return plan;
     }
 
-    /// <summary>Begins what <see cref="PlanAsync"/> gave earlier. Somebody else may have run some of it since.</summary>
+    /// <summary>Starts a backfill from an earlier <see cref="PlanAsync"/>, unless some of its due times have run since.</summary>
     public async Task ConfirmAsync(JobCommand.Backfill command, CancellationToken cancel)
     {
         var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);
