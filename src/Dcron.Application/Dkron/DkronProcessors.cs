@@ -31,8 +31,12 @@ internal static class DkronProcessors
         return written.Where(p => WhyNot(p.Key, p.Value) is not null).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(Show(copies) ?? Processors.Empty);
     }
 
-    public static bool Same(Processors? a, Processors? b) =>
-        (a?.Count ?? 0) == (b?.Count ?? 0) && (a is null || b is null || a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.Same(p.Value, other)));
+    public static bool Same(Processors? a, Processors? b)
+    {
+        if ((a?.Count ?? 0) != (b?.Count ?? 0)) return false;
+        if (a is null || b is null) return true;
+        return a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.Same(p.Value, other));
+    }
 
     private static string? WhyNot(string name, ImmutableSortedDictionary<string, string> config)
     {

@@ -25,11 +25,13 @@ internal static class DkronSchedule
     public static string ParentOf(Schedule schedule) => schedule is AfterSchedule { On: AfterOn.Success, Jobs: [var parent] } ? parent.Value : "";
 
     /// <summary>Formats a schedule in Dkron's syntax where possible. A five-field expression gets a seconds field.</summary>
-    public static string Show(Schedule schedule) =>
-        ParentOf(schedule).Length > 0 ? ""
-        : schedule is CronSchedule && schedule.Text is not ['@', ..] && schedule.Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Length == 5
-            ? "0 " + schedule.Text
-            : schedule.Text;
+    public static string Show(Schedule schedule)
+    {
+        if (ParentOf(schedule).Length > 0) return "";
+        if (schedule is not CronSchedule || schedule.Text is ['@', ..]) return schedule.Text;
+        var hasFiveFields = schedule.Text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Length == 5;
+        return hasFiveFields ? "0 " + schedule.Text : schedule.Text;
+    }
 
     // Replaces each '~' with the value that Dkron derives from the job name. Schedules with a descriptor are unchanged.
     private static string Hash(string spec, JobId job)

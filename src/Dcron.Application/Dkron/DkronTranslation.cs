@@ -78,14 +78,20 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         shown is not null && shown.Schedule == sent.Schedule && shown.TimeZone == sent.TimeZone && shown.ParentJob == sent.ParentJob;
 
     // Dkron has no queue or replace policy, so a job that has one keeps it while its concurrency is "forbid".
-    private static OverlapPolicy Overlap(DkronJob sent, JobView? stored) =>
-        sent.Concurrency != DkronJob.Forbid ? OverlapPolicy.Allow
-        : stored is { Definition.Overlap: not OverlapPolicy.Allow } ? stored.Definition.Overlap
-        : OverlapPolicy.Skip;
+    private static OverlapPolicy Overlap(DkronJob sent, JobView? stored)
+    {
+        if (sent.Concurrency != DkronJob.Forbid) return OverlapPolicy.Allow;
+        return stored is { Definition.Overlap: not OverlapPolicy.Allow } ? stored.Definition.Overlap : OverlapPolicy.Skip;
+    }
 
     // The grace period of @after is set and removed with that schedule. A policy from another interface is kept.
-    private static MisfirePolicy Misfire(DkronJob sent, DkronJob? shown, MisfirePolicy stored) =>
-        SameSchedule(sent, shown) ? stored : DkronAfter.Of(sent)?.Misfire ?? (DkronAfter.Of(shown)?.Misfire == stored ? MisfirePolicy.Default : stored);
+    private static MisfirePolicy Misfire(DkronJob sent, DkronJob? shown, MisfirePolicy stored)
+    {
+        if (SameSchedule(sent, shown)) return stored;
+        if (DkronAfter.Of(sent) is { } after) return after.Misfire;
+        var cameFromGracePeriod = DkronAfter.Of(shown)?.Misfire == stored;
+        return cameFromGracePeriod ? MisfirePolicy.Default : stored;
+    }
 
     private static RetryPolicy Retry(long retries) => retries switch
     {

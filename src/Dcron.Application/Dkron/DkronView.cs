@@ -92,9 +92,10 @@ internal static class DkronView
     }
 
     // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's schedule may throw.
-    private static DateTimeOffset? Next(JobView view, DateTimeOffset now) =>
-        view.Definition.StartsAt > now ? view.Definition.StartsAt
-        : view.Pause is null && !view.Next.IsEmpty ? view.Next[0]
-        : view.Fault is null ? view.Definition.NextDue(now)
-        : null;
+    private static DateTimeOffset? Next(JobView view, DateTimeOffset now)
+    {
+        if (view.Definition.StartsAt > now) return view.Definition.StartsAt;
+        if (view.Pause is null && !view.Next.IsEmpty) return view.Next[0];
+        return view.Fault is null ? view.Definition.NextDue(now) : null;
+    }
 }

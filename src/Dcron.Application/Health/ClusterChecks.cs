@@ -40,9 +40,12 @@ internal static class ClusterChecks
         : Unanswered("journal", $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
             + "but their jobs make no other progress") with { Code = "journal-down" };
 
-    public static Finding Store(StoreStatus store) => store.IsHealthy
-        ? Finding.Ok("store", store.Description)
-        : new("store", "store-unhealthy", store.IsCritical ? Severity.Critical : Severity.Warning, store.Description, store.Remedy);
+    public static Finding Store(StoreStatus store)
+    {
+        if (store.IsHealthy) return Finding.Ok("store", store.Description);
+        var severity = store.IsCritical ? Severity.Critical : Severity.Warning;
+        return new("store", "store-unhealthy", severity, store.Description, store.Remedy);
+    }
 
     public static Finding UnknownFormat(string why) => new(
         "format", "store-unreachable", Severity.Warning, $"The store {why}, so its format is unknown", $"{CheckStore} and this node's connection to it.");
@@ -96,7 +99,11 @@ internal static class ClusterChecks
         ? stalls.Select(stall => new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy) { Since = stall.Since }.OfNodes(stall.Node))
         : [new Finding("work", "stalls-unknown", Severity.Warning, "stalls are not detected by the release of the active scheduler", "Upgrade all nodes.")];
 
-    private static string Describe(PauseRule pause) => $"All jobs are paused since {Instants.Text(pause.At)}"
-        + (pause.Until is { } until ? $" until {Instants.Text(until)}" : "") + (pause.By.Length > 0 ? $" by {pause.By}" : "")
-        + (pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "");
+    private static string Describe(PauseRule pause)
+    {
+        var until = pause.Until is { } end ? $" until {Instants.Text(end)}" : "";
+        var by = pause.By.Length > 0 ? $" by {pause.By}" : "";
+        var reason = pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "";
+        return $"All jobs are paused since {Instants.Text(pause.At)}{until}{by}{reason}";
+    }
 }
