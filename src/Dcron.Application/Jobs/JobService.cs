@@ -10,7 +10,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Jobs;
 
-/// <summary>The use cases for jobs that take more than one plain command of the <see cref="GuardedClient"/>.</summary>
+/// <summary>Job operations that need more than a single <see cref="GuardedClient"/> command.</summary>
 public sealed class JobService(GuardedClient client, CallerContext access)
 {
     private const int ResetsAtOnce = 100;
@@ -22,7 +22,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
             return await client.SendAsync(run, cancel);
 
         var replaced = await client.FindExecutionAsync(id, cancel);
-        // A scheduled due time without a record was given nothing.
+        // A scheduled due time without a record had no overrides.
         var given = replaced?.Request.Overrides ?? (id.Suffix.Length == 0 ? RunOverrides.None : null);
         var (values, refusal) = InputInheritance.ForRerun(job.Definition, given, run.Overrides);
         // The rerun of a rerun replaces the original execution.
@@ -57,8 +57,8 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         return client.SendAsync(JobCommand.Kill.Asked(execution, signed.By, signed.Reason), cancel);
     }
 
-    /// <summary>Restores a deleted job with its pause and its revisions. It may be repeated.</summary>
-    /// <returns><see cref="JobReply.NotFound"/>: it is not in the trash. <see cref="JobReply.Changed"/>: another job has its name.</returns>
+    /// <summary>Restores a deleted job with its pause and its revisions. Idempotent.</summary>
+    /// <returns><see cref="JobReply.NotFound"/> if it is not in the trash, or <see cref="JobReply.Changed"/> if another job has its name.</returns>
     public async Task<JobReply> RestoreAsync(JobId job, CancellationToken cancel)
     {
         if (await client.FindDeletedAsync(job, cancel) is not { } deleted)
@@ -73,7 +73,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
             : new JobReply.Refused(string.Join("; ", problems));
     }
 
-    /// <summary>False for a job of a watched crontab, which returns only with its line.</summary>
+    /// <summary>False for a job from a watched crontab, which is restored only by restoring its line.</summary>
     public static bool CanRestore(DeletedJob job) => !JsonElement.Parse(job.Definitions[0].Document.AsSpan()).TryGetProperty("crontab", out _);
 
     public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs)
@@ -90,7 +90,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     /// <summary>Creates or updates the jobs of a crontab. Existing jobs keep the fields that it does not set.</summary>
     public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Of(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
 
-    /// <summary>What an import of the line would store. It has the caller's labels, without which a limited caller can put no job.</summary>
+    /// <summary>Returns the definition that importing the line would store. It adds the caller's labels, which a label-restricted caller needs to save a job.</summary>
     public JobDefinition AsImported(CrontabJob line, JobDefinition? existing)
     {
         var labels = line.Definition.Labels.SetItems(access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value)));
@@ -103,7 +103,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         var existing = await client.FindJobAsync(line.Definition.Name, CancellationToken.None);
         var job = AsImported(line, existing?.Definition);
-        // A kept field may not fit the line: an input without a default needs the schedule @manually.
+        // A retained field may conflict with the line. For example, an input without a default requires the schedule @manually.
         if (existing is not null && !job.Equals(existing.Definition)
             && !JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems))
             return new JobReply.Refused(string.Join("; ", problems));

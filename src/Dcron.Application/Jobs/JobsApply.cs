@@ -17,24 +17,21 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Jobs;
 
-/// <summary>
-/// One request that applies many documents. They are put as they arrive, many at a time; each has a result of its own, and one that is refused
-/// keeps no other from being put. While there is no scheduler it waits a while for the next one.
-/// </summary>
-/// <param name="paused">Every job of the request is to be paused.</param>
-/// <param name="owner">The label that every job of the request gets, and without which an existing job is not touched; null: none.</param>
+/// <summary>One bulk apply request. Documents are saved concurrently as they arrive. Each has its own result, so a rejected one does not block the others. During a failover, it waits a limited time for the next scheduler.</summary>
+/// <param name="paused">Whether to pause every job in the request.</param>
+/// <param name="owner">An optional label that is added to every job in the request. Existing jobs without it are not modified.</param>
 public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
 {
     public const string OwnerLabel = "owner";
 
-    /// <summary>The member of a document that is not a job.</summary>
+    /// <summary>The member that marks a document as a calendar.</summary>
     public const string CalendarMember = "calendar";
 
     private const int AtATime = 64;
     private const int PageSize = 1000;
     private const int MaxLooks = 3;
 
-    /// <summary>In all that is refused. They are kept for the answer, and whoever has more of them sends something else than jobs.</summary>
+    /// <summary>The limit across all documents, because errors are kept for the response. A body with more does not contain jobs.</summary>
     private const int MaxProblems = 10_000;
 
     private static readonly TimeSpan WithoutScheduler = TimeSpan.FromSeconds(30);
@@ -42,7 +39,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
     private readonly GuardedClient client = dryRun ? guarded.DryRun() : guarded;
 
-    // In the order of the request; each is filled when its answer has come.
+    // In request order. Each is filled in when its reply arrives.
     private readonly List<Slot> slots = [];
     private readonly Dictionary<JobId, int> itemOf = [];
     private IReadOnlyList<AppliedJob> deleted = [];
@@ -51,8 +48,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
     public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(deleted);
 
-    /// <summary>Puts all of them.</summary>
-    /// <exception cref="RefusalException">The documents could not be read to their end. What came before stands.</exception>
+    /// <exception cref="RefusalException">The body could not be read completely. Earlier documents remain applied.</exception>
     public async Task TakeAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
     {
         var waves = new BulkRunner();
@@ -64,7 +60,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
                 var document = reader.Current;
                 if (JsonText.MemberOf(document, CalendarMember) is { } calendar)
                 {
-                    // Jobs behind it may name it.
+                    // Save the calendar before continuing, because later jobs may refer to it.
                     waves.Send();
                     await TakeCalendarAsync(calendar, cancel);
                     continue;
@@ -84,7 +80,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         if (slots.Count == 0) throw new RefusalException(ProblemKind.InvalidJson, "The request body contains no job documents. Nothing was changed.");
     }
 
-    /// <summary>Deletes the owner's jobs that were not in the request; none where something in it was refused, which may have been one of them.</summary>
+    /// <summary>Deletes the owner's jobs that were not in the request. Does nothing if a document was rejected, because it may have been one of them.</summary>
     public async Task PruneAsync(CancellationToken cancel)
     {
         if (slots.Exists(s => s.Result!.Problems.Count > 0)) return;
@@ -103,7 +99,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         (deleted, gone) = (told, old);
     }
 
-    /// <summary>Adds to the results what keeps the jobs from doing as they say, once all are there: one may come before those that it runs after.</summary>
+    /// <summary>Adds warnings to the results. Call it after all documents are applied, because a job may precede its upstream jobs.</summary>
     public async Task WarnAsync(JobWarner warner, CancellationToken cancel)
     {
         var left = gone.Select(j => j.Definition.Name).ToHashSet();
@@ -134,7 +130,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
             + "Fix the error and apply all documents again; applying is idempotent.";
     }
 
-    // What has come does not wait for a slow sender.
+    // Flush while waiting for input, so that received documents do not wait for a slow client.
     private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner waves)
     {
         var next = reader.MoveNextAsync();
@@ -142,7 +138,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         return next;
     }
 
-    // What puts it; null: it is refused.
+    // Returns the action that saves the job, or null if the document is rejected.
     private Func<Task>? Take(JsonElement document, CancellationToken cancel)
     {
         var (item, slot) = (slots.Count + 1, new Slot());
@@ -175,7 +171,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
     private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
     {
-        // An export has the calendars, whoever makes it, and can be applied again as long as it changes none.
+        // Any caller's export may include calendars, so it can be applied again as long as they are unchanged.
         if (!caller.May(Right.EditAll))
         {
             return calendar.Equals(await PatientAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel))
@@ -206,14 +202,14 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         return null;
     }
 
-    // With an owner the job is looked at first, and may be another by the time it is put: also by this very request, when an answer was lost.
+    // With an owner, the job is checked first and saved conditionally. It may change in between, even through this request after a lost reply.
     private async Task<AppliedJob> PutAsync(int item, JobDefinition definition, Pause? pause, CancellationToken cancel, int looks = 1)
     {
         JobVersion? expected = null;
         if (owner is { } mine)
         {
             var present = await PatientAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
-            // The scheduler refuses a watched job with its file and line.
+            // The scheduler rejects a watched job itself, and names its file and line.
             if (present is { Definition.Crontab: null } && !mine.IsOn(present.Definition))
             {
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
@@ -268,7 +264,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     {
         public AppliedJob? Result { get; set; }
 
-        /// <summary>Of nodes and other jobs; all that is kept of the document.</summary>
+        /// <summary>The only parts of the document that are kept, to compute warnings later.</summary>
         public (Target Target, Schedule Schedule, IReadOnlyList<string> WarningsOfWork)? Asks { get; set; }
     }
 

@@ -9,17 +9,17 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Migration;
 
-/// <summary>Imports many jobs of Dkron, from a running server or from its backup.</summary>
+/// <summary>Imports Dkron jobs from a running server or from a backup.</summary>
 public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <param name="Refusal">Why it cannot be copied; null: it can.</param>
-    /// <param name="Notes">What it means here that it did not mean there.</param>
+    /// <param name="Refusal">Why the job cannot be imported, or null if it can.</param>
+    /// <param name="Notes">How the job would behave differently in Dcron.</param>
     public sealed record Judged(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
 
-    /// <summary>A dry run of all jobs of a server, parents before their children.</summary>
-    /// <exception cref="RefusalException">The caller may not have this node request an address, or there is no Dkron at it.</exception>
+    /// <summary>Dry-runs the import of all of a server's jobs, parents first.</summary>
+    /// <exception cref="RefusalException">The caller may not make this node fetch a URL, or there is no Dkron server at it.</exception>
     public async Task<IReadOnlyList<Judged>> LookAsync(string address, CancellationToken cancel)
     {
         var server = DkronServer.At(address) ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
@@ -33,8 +33,8 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         return judged;
     }
 
-    /// <summary>One after the other, because a job is refused while its parent does not exist.</summary>
-    /// <param name="disabled">Copy them paused, so that not both schedulers run them.</param>
+    /// <summary>Imports sequentially, because a job is rejected until its parent exists.</summary>
+    /// <param name="disabled">Imports the jobs paused, so that Dkron and Dcron do not both run them.</param>
     public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled)
     {
         var together = jobs.AsOneChange();
@@ -45,13 +45,13 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         }, atATime: 1);
     }
 
-    /// <summary>Nothing is saved unless every job is valid and every parent exists, in the backup or already.</summary>
+    /// <summary>Nothing is saved unless every job is valid and every parent exists in the backup or in the cluster.</summary>
     /// <returns>The jobs in the order in which they were tried.</returns>
     /// <exception cref="DkronRefusal">A job is invalid.</exception>
     public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)
     {
         var names = backup.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
-        // Watched jobs fail one by one when they are saved, and must not prevent the rest.
+        // Watched jobs are rejected individually when saved, and must not block the rest.
         foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabKey) != true))
         {
             await jobs.TranslateAsync(job, cancel);

@@ -13,7 +13,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Migration;
 
-/// <summary>What Dkron's API does with jobs, in commands of Dcron's. Dkron's one step is several here where it enables or disables as well.</summary>
+/// <summary>Implements Dkron's job operations with Dcron commands. A save that also enables or disables the job takes several commands.</summary>
 public sealed class DkronJobs(GuardedClient client, IJobProjection projection, TimeProvider clock)
 {
     private const string DisabledReason = "disabled through the Dkron API";
@@ -24,12 +24,12 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
 
     public async Task<IReadOnlyList<JobView>> ListViewsAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Jobs;
 
-    /// <summary>Of deleted jobs as well.</summary>
+    /// <summary>Includes executions of deleted jobs.</summary>
     public async Task<IEnumerable<ExecutionView>> ListOpenAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Open;
 
-    /// <summary>Creates or replaces.</summary>
-    /// <param name="dryRun">Only says what would become of it; its parent need not exist yet.</param>
-    /// <exception cref="DkronRefusal">It is not acceptable, or its parent does not exist.</exception>
+    /// <summary>Creates or replaces a job.</summary>
+    /// <param name="dryRun">Only previews the result. The parent need not exist yet.</param>
+    /// <exception cref="DkronRefusal">The job is invalid, or its parent does not exist.</exception>
     public async Task<(DkronJob Job, ImmutableArray<string> Notes)> SaveAsync(DkronJob sent, bool dryRun, CancellationToken cancel)
     {
         var translation = await TranslateAsync(sent, cancel);
@@ -47,7 +47,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     }
 
     /// <summary>Starts an <c>@after</c> job that was saved within its grace period.</summary>
-    /// <returns>Notes on a one-off job that does not run.</returns>
+    /// <returns>Notes about a one-off job that does not run.</returns>
     private async Task<ImmutableArray<string>> RunIfLateAsync(DkronJob sent, JobView? before, JobView saved, CancellationToken cancel)
     {
         var now = clock.GetUtcNow();
@@ -58,12 +58,12 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         var run = new JobCommand.Run(saved.Definition.Name, RunSuffix.OfKey(DkronAfter.Prefix + Instants.Text(after.At))) { By = "Dkron API" };
         return await client.SendAsync(run, cancel) is JobReply.Refused refused ? [$"schedule: the late run was not started: {refused.Reason}"] : [];
 
-        // A due time that passed while the job was disabled may have run in Dkron. Revision 1: the creating request failed halfway and is repeated.
+        // A due time that passed while the job was disabled may have run in Dkron. Revision 1 means that a partly failed creation is being retried.
         bool IsSavedLate(DkronAfter schedule) =>
             before is null || Show(before).Schedule != sent.Schedule || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
     }
 
-    /// <summary>Null: there is no such job, or it has children.</summary>
+    /// <summary>Returns null if the job does not exist or has dependent jobs.</summary>
     public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view) return null;
@@ -71,7 +71,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         var reply = await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel);
         if (reply is JobReply.Refused refused && view.Definition.Crontab is not null) throw new DkronRefusal(refused.Reason, 409);
         if (reply is not JobReply.Accepted) return null;
-        // With the job its executions go: they are not to be found again under the next one of its name.
+        // Delete the history too, so that a new job with the same name does not inherit it.
         await ForgetExecutionsAsync(view.Definition.Name, cancel);
         await LeaveParentAsync(view, cancel);
         return Show(view);
@@ -85,11 +85,11 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
-            // The job is gone all the same.
+            // Best effort: the job itself is already deleted.
         }
     }
 
-    /// <summary>Deletes the history of a job and counts anew; its status stays. Null: there is no such job.</summary>
+    /// <summary>Deletes a job's history and resets its counters, but keeps its status. Returns null if the job does not exist.</summary>
     public async Task<DkronJob?> DeleteExecutionsAsync(string name, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.delete-history", cancel) is not { } view) return null;
@@ -98,7 +98,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         return await FindAsync(name, cancel);
     }
 
-    /// <summary>Null: there is no such job.</summary>
+    /// <summary>Returns null if the job does not exist.</summary>
     public async Task<DkronJob?> ToggleAsync(string name, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.pause", cancel) is not { } view) return null;
@@ -112,16 +112,16 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
             $"Job '{job}' may or may not have been toggled, so retrying could undo that. Check /v1/jobs/{job} first.");
     }
 
-    // Dkron catches up on nothing when a job is enabled, whatever its policy for outages is.
+    // Dkron never runs missed due times when a job is enabled, regardless of the misfire policy.
     private static JobCommand.Resume Enable(JobId job) => new(job) { SkipsMissed = true };
 
-    /// <summary>Starts it. Null: there is no such job.</summary>
-    /// <param name="patience">For how long to wait for its end.</param>
-    /// <exception cref="DkronRefusal">It cannot run now.</exception>
+    /// <summary>Starts a manual run. Returns null if the job does not exist.</summary>
+    /// <param name="patience">How long to wait for the run to finish.</param>
+    /// <exception cref="DkronRefusal">The job cannot run now.</exception>
     public async Task<DkronJob?> RunAsync(string name, TimeSpan patience, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.run", cancel) is not { } view) return null;
-        // Dkron asks for no overlap policy when somebody runs a job.
+        // Dkron ignores the overlap policy for manual runs.
         var command = new JobCommand.Run(view.Definition.Name, RunSuffix.Manual()) { By = "Dkron API", Force = view.Definition.Overlap != OverlapPolicy.Allow };
         var reply = await SchedulerUnavailableException.SendOnceAsync(
             () => client.SendAsync(command, cancel),
@@ -138,13 +138,13 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
         try
         {
-            // Each look may take seconds: of what has just ended the history is about to hear.
+            // A lookup may take seconds while a run that just finished is on its way to the history.
             while (!late.IsCancellationRequested && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null)
                 await Task.Delay(LookAgainAfter, clock, either.Token);
         }
         catch (Exception e) when (e is SchedulerUnavailableException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            // It runs all the same.
+            // Stop waiting. The run continues.
         }
     }
 
@@ -168,7 +168,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     private async Task<JobView?> FindToChangeAsync(string name, string action, CancellationToken cancel) =>
         JobId.TryOf(name, out var job) ? await client.FindToChangeAsync(job, action, cancel) : null;
 
-    // A list that a client wrote for the parent would go on naming it.
+    // Otherwise the parent's stored dependent_jobs would still list this job.
     private async Task LeaveParentAsync(JobView child, CancellationToken cancel)
     {
         if (!JobId.TryOf(DkronSchedule.ParentOf(child.Definition.Schedule), out var parent)) return;
@@ -177,7 +177,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
             DkronExtraFields.Of(job) is var carried && carried.Job.DependentJobs?.Contains(name) == true ? carried.Without(name).In(job) : job, cancel);
     }
 
-    /// <summary>Changes a job, if it is still there. What somebody else changes meanwhile stands: then this is done to what the job is by now.</summary>
+    /// <summary>Updates a job if it still exists. After a concurrent edit, the update is applied again to the new definition.</summary>
     private async Task ChangeAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
     {
         // A watched job is read-only, and needs none of these edits.
@@ -197,7 +197,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     {
         if (disabled && stored is null)
         {
-            // So that it has no due time before the pause is there.
+            // Create the job without a schedule, so that it cannot become due before it is paused.
             await SendAsync(new JobCommand.Put(job with { Schedule = ScheduleParser.Parse(ManualSchedule.Word, job.Schedule.TimeZone, job.Name) }), cancel);
             await SendAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
         }
@@ -207,7 +207,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
         else if (!disabled && stored?.Pause is { Rule: null })
         {
-            // The old definition must not run, so the job is saved first. If enabling it is then refused, so is the whole request.
+            // Save before enabling, so that the old definition cannot run. If enabling is rejected, roll back the save.
             var unreached = await SendAsync(new JobCommand.Put(job), cancel);
             try
             {
@@ -225,11 +225,11 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
 
     private async Task<IReadOnlyList<string>> SendAsync(JobCommand command, CancellationToken cancel) => Unreached(command, await client.SendAsync(command, cancel));
 
-    /// <exception cref="DkronRefusal">The command was not obeyed.</exception>
+    /// <exception cref="DkronRefusal">The command was rejected.</exception>
     private static IReadOnlyList<string> Unreached(JobCommand command, JobReply answer) => answer switch
     {
         JobReply.Accepted accepted => accepted.Unreached,
-        // A circle of parents.
+        // A dependency cycle.
         JobReply.Refused refused when command is JobCommand.Put => throw new DkronRefusal($"Job validation failed: {refused.Reason}."),
         JobReply.Refused refused => throw new DkronRefusal(refused.Reason, 500),
         _ => throw new DkronRefusal($"job '{command.Job}' was deleted meanwhile", 500),

@@ -4,7 +4,7 @@ namespace Dcron.Application.Migration;
 
 public static class DkronOrder
 {
-    // A ring of parents comes last as it stands; its first job has no parent yet and fails.
+    // Jobs in a dependency cycle come last, in their original order. The first one then fails, because its parent does not exist.
     public static IEnumerable<DkronJob> ParentsFirst(List<DkronJob> jobs)
     {
         var left = new LinkedList<DkronJob>(jobs);

@@ -13,11 +13,11 @@ using Dcron.Core.Night;
 
 namespace Dcron.Application.Night;
 
-/// <summary>What the audit has of a job, the latest first.</summary>
+/// <summary>Lists a job's audit log entries, newest first.</summary>
 public delegate Task<Page<AuditEntry>> AuditOfJob(JobId job, string? cursor, int limit, CancellationToken cancel);
 
-/// <summary>Finds the last good run before a failed one, and what was done to the job between them.</summary>
-/// <param name="audit">Null: nobody knows who edited.</param>
+/// <summary>Compares a failed run with the last successful one, including the edits between them.</summary>
+/// <param name="audit">If null, the authors of edits are not reported.</param>
 internal sealed class LastGoodRun(IDcronClient client, AuditOfJob? audit, bool masks)
 {
     private const int MaxPages = 5;
@@ -69,12 +69,12 @@ internal sealed class LastGoodRun(IDcronClient client, AuditOfJob? audit, bool m
         }
         catch (SchedulerUnavailableException)
         {
-            // The report is worth more without an author than none.
+            // A report without authors is better than no report.
             return [];
         }
     }
 
-    // A revision that is missing between those that are kept differs from the next in words alone. One before them all may have been dropped.
+    // A revision that is missing between retained ones differs from the next only in descriptive fields. One older than all of them may have been dropped.
     private static JsonObject? DocumentOf(long revision, JobView job, ImmutableArray<EarlierDefinition> earlier)
     {
         if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision) return null;
@@ -82,7 +82,7 @@ internal sealed class LastGoodRun(IDcronClient client, AuditOfJob? audit, bool m
         return (kept is null ? JsonNode.Parse(JobDocument.ToJson(job.Definition)) : JsonNode.Parse(kept.Document.AsSpan())) as JsonObject;
     }
 
-    // Of a script, the lines from the first to the last that differ.
+    // For multi-line values, shows only the range from the first to the last changed line.
     private static Difference Tell(DocumentChange change)
     {
         var (before, after) = (Lines(change.Before), Lines(change.After));

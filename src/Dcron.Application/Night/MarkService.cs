@@ -8,16 +8,16 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Night;
 
-/// <param name="Execution">Records the mark in the history.</param>
-/// <param name="IsNew">False: the due time was already marked, and keeps its first reason.</param>
+/// <param name="Execution">The execution that records the mark in the history.</param>
+/// <param name="IsNew">False if the due time was already marked. It then keeps its first reason.</param>
 public sealed record Mark(ExecutionId DueTime, ExecutionId Execution, bool IsNew);
 
-/// <summary>Marks a due time that was repaired outside Dcron as succeeded. It checks the present state of the due time first.</summary>
+/// <summary>Marks a due time that was repaired outside Dcron as succeeded, after checking its current state.</summary>
 public sealed class MarkService(GuardedClient client, TimeProvider clock)
 {
     /// <param name="id">Any execution of the due time, or the ID that a skipped one would have had.</param>
-    /// <returns>Null: there is no such job, execution or due time.</returns>
-    /// <exception cref="RefusalException">With the cause.</exception>
+    /// <returns>Null if the job, execution or due time does not exist.</returns>
+    /// <exception cref="RefusalException">The due time cannot be marked.</exception>
     public async Task<Mark?> MarkAsync(ExecutionId id, OperatorNote note, CancellationToken cancel)
     {
         Problem[] missing = string.IsNullOrWhiteSpace(note.Reason) ? [new Problem("reason", "is required", "loaded the file manually")] : [];

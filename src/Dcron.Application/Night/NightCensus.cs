@@ -7,22 +7,19 @@ using Dcron.Core.Night;
 
 namespace Dcron.Application.Night;
 
-/// <summary>
-/// Accounts for the due times of many jobs. Asking for each of 20,000 would take a minute, so a job is asked for only if it cannot be counted
-/// from the outcomes that it remembers, or from a summary of the history of all jobs.
-/// </summary>
-/// <param name="deadline">Jobs that are not counted by then are named as unread.</param>
+/// <summary>Counts the due time outcomes of many jobs. Querying 20,000 jobs individually would take a minute, so a job is queried only if neither its recent outcomes nor a summary of the whole history suffices.</summary>
+/// <param name="deadline">Jobs that are not counted by then are reported as unread.</param>
 internal sealed class NightCensus(IDcronClient client, NightQuestion question, TimeProvider clock, DateTimeOffset deadline)
 {
     public const int AtOnce = 8;
 
-    // Relative costs: of a record in a summary, of a record that is read with its job, of asking for a job, and of asking for a summary.
+    // Relative costs of a summarized record, a record read per job, a per-job query and a summary query.
     private const int SummarizedRecordCost = 1, RecordCost = 20, JobCost = 2_000, SummaryCost = 50 * JobCost;
 
-    // One request must end well within the client's timeout.
+    // Keeps each request well within the client's timeout.
     private const int RecordsPerRequest = 1_200_000;
 
-    // Each is held in memory.
+    // Memory limits.
     private const int MaxOfOneJob = 300_000;
     private const int MaxNotable = 500_000;
 
@@ -32,7 +29,7 @@ internal sealed class NightCensus(IDcronClient client, NightQuestion question, T
 
     private bool IsSpent => clock.GetUtcNow() > deadline || tally.Notable.Count > MaxNotable;
 
-    /// <param name="all">The read model that the jobs are from.</param>
+    /// <param name="all">The read model that the jobs come from.</param>
     public async Task<NightTally> TakeAsync(IEnumerable<JobView> jobs, JobReadModel all, CancellationToken cancel)
     {
         var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), isLive: all.StaleSince is null);
@@ -47,7 +44,7 @@ internal sealed class NightCensus(IDcronClient client, NightQuestion question, T
             cost += JobCost + ((long)RecordCost * job.Records);
         }
 
-        // A summary also covers the jobs that are not asked about.
+        // A summary also covers the jobs that were not requested.
         if (cost > SummaryCost && asked < all.Count) records = all.Jobs.Sum(job => (long)bulk.Schedule(job).Records);
         if (cost > SummaryCost + (SummarizedRecordCost * records) && await SummarizeAsync(records, cancel) is { } read)
         {
@@ -55,7 +52,7 @@ internal sealed class NightCensus(IDcronClient client, NightQuestion question, T
             left.RemoveAll(job => tally.Notable.Count <= MaxNotable && TryCount(job, job.View.Definition.Name));
         }
 
-        // Trouble first, should time run out.
+        // Read jobs with failures or skips first, in case time runs out.
         await AccountAsync(
             left.Select(job => job.View).OrderByDescending(job => job.Counters.LastFailure >= window.From || job.Recent.Contains(Outcome.Skipped)), cancel);
         return tally;
@@ -69,13 +66,13 @@ internal sealed class NightCensus(IDcronClient client, NightQuestion question, T
         }
     }
 
-    /// <summary>An unsuccessful execution that was counted from a summary, without output. Null: it has to be read.</summary>
+    /// <summary>Returns an unsuccessful execution from the summary, without output, or null if it must be read from the history.</summary>
     public ExecutionView? Find(ExecutionId id) =>
         summaries.GetValueOrDefault(id.Job)?.Others.Executions.LastOrDefault(one => one.Id == id) is { } recorded
             ? ExecutionViews.Of(recorded, withOutput: false)
             : null;
 
-    /// <returns>Null: there is no summary in time.</returns>
+    /// <returns>Null if no summary is available in time.</returns>
     private async Task<Dictionary<JobId, JobSummary>?> SummarizeAsync(long records, CancellationToken cancel)
     {
         var found = new Dictionary<JobId, JobSummary>();

@@ -10,13 +10,13 @@ using Dcron.Core.Night;
 
 namespace Dcron.Application.Night;
 
-/// <summary>The report as a mail.</summary>
-/// <param name="IsQuiet">Nothing in it needs a look.</param>
+/// <summary>The run report as an email digest.</summary>
+/// <param name="IsQuiet">Whether nothing in it needs attention.</param>
 public sealed record NightDigest(string Subject, string Text, string Html, bool IsQuiet)
 {
-    /// <summary>For a node of any role. It tells what a viewer sees: no value of a variable or header goes into a mail.</summary>
-    /// <param name="audit">Null: authors of edits are not named.</param>
-    /// <param name="site">Where browsers reach the cluster; null: the letter has no links.</param>
+    /// <summary>Works on a node of any role. The content is masked as for a viewer, so no variable or header value is emailed.</summary>
+    /// <param name="audit">If null, the authors of edits are not named.</param>
+    /// <param name="site">The cluster's public URL. If null, the digest has no links.</param>
     public static async Task<NightDigest> WriteAsync(
         IDcronClient client, IAudit? audit, IAlertClient? alerts, NightQuestion question, Uri? site, TimeProvider clock, CancellationToken cancel)
     {
@@ -36,7 +36,7 @@ public sealed record NightDigest(string Subject, string Text, string Html, bool 
         return new NightDigest(NightText.Subject(report), NightText.Of(report, site), NightHtml.Of(report, site), report.IsQuiet);
     }
 
-    /// <summary>The page of the same report, on whatever day the link is followed.</summary>
+    /// <summary>Returns a permanent link to the same report.</summary>
     public static string Link(Uri site, NightQuestion question) =>
         $"{site.AbsoluteUri.TrimEnd('/')}/{Address(question.Window.Exact, question.Label?.ToString(), question.Owner)}";
 

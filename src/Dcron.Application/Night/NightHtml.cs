@@ -3,7 +3,7 @@ using Dcron.Core.Night;
 
 namespace Dcron.Application.Night;
 
-/// <summary>The report for mail programs, which know no style sheets and load nothing from elsewhere.</summary>
+/// <summary>Renders the run report as HTML email, with inline styles and no external resources.</summary>
 public static class NightHtml
 {
     private const string Mono = "font:13px/1.5 ui-monospace,Menlo,Consolas,monospace;white-space:pre-wrap;word-break:break-word;";

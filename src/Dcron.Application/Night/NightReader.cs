@@ -11,11 +11,11 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Night;
 
-/// <param name="Own">The present state of the execution's due time, which a rerun may have changed.</param>
-/// <param name="Group">Null: nothing went wrong.</param>
+/// <param name="Own">The current state of the execution's due time, which a rerun may have changed.</param>
+/// <param name="Group">Null if nothing went wrong.</param>
 public sealed record ExecutionCause(DueFate Own, NightGroup? Group);
 
-/// <summary>Makes the report of a window, of the jobs that its client sees. Nothing is kept for it while nobody asks.</summary>
+/// <summary>Builds the run report on demand, for the jobs that its client can see. Nothing is precomputed.</summary>
 public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProvider clock)
 {
     private const int OutputsOfOneJob = 20;
@@ -24,24 +24,24 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
 
     private readonly WorkflowReader workflows = new(client, clock);
 
-    /// <summary>For counting. The default is for somebody who waits.</summary>
+    /// <summary>The default suits an interactive request.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Where the client hides nothing: hides the values that a viewer may not see, and output and edits of jobs not asked for.</summary>
+    /// <summary>For an unguarded client: hides values that a viewer may not see, and the output and edits of jobs outside the report's filter.</summary>
     public bool Masks { get; init; }
 
-    /// <summary>The caller has a label scope, so causes must not name the jobs outside it.</summary>
+    /// <summary>Whether the caller is label-restricted, so that causes must not name other jobs.</summary>
     public bool IsLimited { get; init; }
 
-    /// <summary>For SLA alerts that have resolved. Null: only firing alerts are reported.</summary>
+    /// <summary>Used to find resolved SLA alerts. If null, only firing alerts are reported.</summary>
     public IAlertClient? Alerts { get; init; }
 
-    /// <param name="jobs">From <see cref="IJobProjection.LatestAsync"/>: executions that it shows as open are counted as open.</param>
+    /// <param name="jobs">Must come from <see cref="IJobProjection.LatestAsync"/>, because executions that it shows as open are counted as open.</param>
     public async Task<NightReport> ReadAsync(NightQuestion question, JobReadModel jobs, CancellationToken cancel)
     {
         var chains = new JobChains(jobs.Find);
         var asked = jobs.Jobs.Where(job => question.Covers(job.Definition)).ToList();
-        // The cause may be another team's job.
+        // Include upstream jobs, because the root cause may be another team's job.
         var before = asked.Count == jobs.Count ? [] : chains.Before(asked.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
         var census = new NightCensus(client, question, clock, clock.GetUtcNow() + Patience);
         var tally = await census.TakeAsync(asked.Concat(before), jobs, cancel);
@@ -59,7 +59,7 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         var notes = Notes(tally, quarantined, groups.Count - shown.Count + Math.Max(0, alerts.Count - NightReport.MaxGroups)).ToList();
         if (asked.Count == 0 && question.Scope.Length > 0) notes.Add("No job has this label or owner.");
 
-        // A run that is still open has its own card, so its alerts are not further problems.
+        // An open run has its own card, so its alerts do not count as additional problems.
         var open = groups.Where(group => group.Root.Fate == Fate.Open).SelectMany(group => group.Jobs).ToHashSet();
         var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
         return new NightReport(question, tally.Counts, tally.Steps, [.. shown], [.. notes], tally.Unread.Count == 0 && quarantined.Count == 0)
@@ -77,8 +77,8 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         bool IsShown(DueFate due) => !Masks || question.Covers(jobs.Find(due.Job)!.Definition);
     }
 
-    /// <summary>The report's group for one execution of any age, as things stand now. Null: nothing is known of that due time.</summary>
-    /// <param name="place">The execution, or the one in whose place it ran.</param>
+    /// <summary>Returns the current report group for one execution of any age, or null if its due time is unknown.</summary>
+    /// <param name="place">The execution, or the original one if it is a rerun.</param>
     public async Task<ExecutionCause?> ReadAsync(ExecutionId place, JobReadModel jobs, CancellationToken cancel)
     {
         if (jobs.Find(place.Job) is not { } job || await workflows.FateAsync(job, place, cancel) is not { } own) return null;
@@ -134,8 +134,7 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         if (unlisted > 0) yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
     }
 
-    // The latest failures of every job are read first. One that is not read, or whose output retention has removed,
-    // goes with the next of its job that ended for the same recorded reason.
+    // Reads each job's latest failures first. A failure that is not read, or whose output was removed by retention, gets the diagnosis of the job's next failure with the same recorded reason.
     private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(
         List<DueFate> notable, JobReadModel jobs, NightCensus? census, CancellationToken cancel)
     {

@@ -9,17 +9,14 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Night;
 
-/// <param name="Execution">Null: it was refused.</param>
+/// <param name="Execution">Null if the rerun was rejected.</param>
 public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? Refusal)
 {
-    /// <summary>It waits in <see cref="RepairQueue"/>, so the execution does not exist yet.</summary>
+    /// <summary>Whether it waits in <see cref="RepairQueue"/>, so that the execution does not exist yet.</summary>
     public bool IsQueued { get; init; }
 }
 
-/// <summary>
-/// Runs due times again that failed or never ran; the scheduler then lets what was skipped after them go on. A report may be hours old, and two
-/// people may have it open: so each due time is judged anew, and its run is named after the failure that it mends.
-/// </summary>
+/// <summary>Reruns due times that failed or never ran. The scheduler then continues their skipped dependent jobs. A report may be hours old and open for two users, so each due time is checked again, and a rerun's id is derived from the failure that it repairs.</summary>
 public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProvider clock, CallerContext? access = null)
 {
     private const string NoJob = "the job does not exist";
@@ -48,7 +45,7 @@ public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProv
         var (done, wanted, now) = (new List<Rerun>(), new List<DueFate>(), clock.GetUtcNow());
         foreach (var id in asked)
         {
-            // The ID of an earlier rerun names its due time.
+            // The ID of an earlier rerun also identifies its due time.
             var due = id.Due > now ? null
                 : await workflows.FateAsync(job, id, cancel) ?? await workflows.FateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
             if (WhyNot(job, due) is { } refusal) done.Add(new Rerun(id, null, refusal));
@@ -58,7 +55,7 @@ public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProv
         var given = new List<RunOverrides>();
         foreach (var due in wanted) given.Add(await GivenAsync(job, due, cancel));
 
-        // A backfill takes one due time after the other, but begins a chain of its own, in which other parents have no part. It carries no inputs.
+        // A backfill runs due times in order, but it starts a separate dependency chain without the other upstream jobs, and it carries no inputs.
         if (wanted.Count > 1 && job is { Followers.IsEmpty: true, Definition.Schedule: not AfterSchedule } && given.TrueForAll(one => one.IsEmpty)
             && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0))
         {
@@ -84,14 +81,14 @@ public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProv
         return (done, planned);
     }
 
-    // An earlier try may have been given or have inherited inputs, without which this one would do something else.
+    // The earlier run may have had its own or inherited inputs. Without them, the rerun would do something different.
     private async Task<RunOverrides> GivenAsync(JobView job, DueFate due, CancellationToken cancel) =>
         due.Entry.Execution is { } id && (id.Suffix is { Length: > 0 } || !job.Definition.Inputs.IsEmpty)
             && await client.FindExecutionAsync(id, cancel) is { } earlier
             ? earlier.Request.Overrides
             : RunOverrides.None;
 
-    // This may be hours after the request. The client checks the caller's rights again, and audits the run as theirs.
+    // This may run hours after the request. The client checks the caller's permissions again, and audits the run under their name.
     private async Task<string?> StartAsync(DueFate asked, JobCommand.Run run, CancellationToken cancel)
     {
         if (await client.FindJobAsync(run.Job, cancel) is not { } job) return NoJob;
@@ -115,7 +112,7 @@ public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProv
         _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
     };
 
-    // A run of that name which is over and has left the failure standing never started: it must not be taken for this one.
+    // If a finished run has this suffix and the failure remains, that run never started. Hash again to get a new id.
     private static string SuffixOf(JobView job, List<DueFate> mended)
     {
         var suffix = string.Join(' ', mended.Select(due => due.Entry.Execution ?? due.Place));

@@ -3,7 +3,7 @@ using Dcron.Core.Night;
 
 namespace Dcron.Application.Night;
 
-/// <summary>The report as plain text, for a terminal and for mail.</summary>
+/// <summary>Renders the run report as plain text, for terminals and email.</summary>
 public static class NightText
 {
     public static string Subject(NightReport report) =>

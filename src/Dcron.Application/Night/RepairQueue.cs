@@ -9,18 +9,14 @@ namespace Dcron.Application.Night;
 
 /// <param name="Place">The due time to rerun.</param>
 /// <param name="Execution">The ID that the rerun gets.</param>
-/// <param name="StartAsync">Checks the due time again and starts it, as the caller who asked. Returns why it did not, or null.</param>
+/// <param name="StartAsync">Checks the due time again and starts it as the original caller. Returns an error, or null on success.</param>
 public sealed record QueuedRerun(ExecutionId Place, ExecutionId Execution, Func<CancellationToken, Task<string?>> StartAsync)
 {
-    /// <summary>The subject of a caller who is limited to labels, and so gets only a share of the queue. Null: the caller is not.</summary>
+    /// <summary>The subject of a label-restricted caller, who gets only a share of the queue. Null for other callers.</summary>
     public string? Owner { get; init; }
 }
 
-/// <summary>
-/// Starts the reruns of a workflow one due time after another, oldest first. It belongs to this node, so it outlives the page or request and a
-/// scheduler failover, but not the process. Reruns are logged when they are queued and when they are dropped. A dropped due time stays
-/// failed in the report, which offers it again.
-/// </summary>
+/// <summary>Starts a workflow's reruns one due time at a time, oldest first. The queue is in this node's memory, so it survives the request and a scheduler failover, but not a restart. Queued and dropped reruns are logged. A dropped due time stays failed in the report, where it can be rerun again.</summary>
 /// <param name="allJobs">A workflow must also wait for steps that the caller cannot see.</param>
 public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, TimeProvider clock, ILogger<RepairQueue> log) : IDisposable
 {
@@ -31,7 +27,7 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
     private readonly Lock gate = new();
     private readonly Dictionary<ExecutionId, QueuedRerun> queued = [];
 
-    // Sent, but not in the read model yet.
+    // Reruns that were sent but are not in the read model yet.
     private readonly Dictionary<ExecutionId, DateTimeOffset> unseen = [];
     private readonly CancellationTokenSource stopped = new();
     private bool isRunning;
@@ -41,7 +37,7 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
         lock (gate) return queued.ContainsKey(place);
     }
 
-    /// <summary>Starts the oldest due time of each workflow if it is its turn, and queues the others.</summary>
+    /// <summary>Starts the oldest due time of each workflow that is ready, and queues the others.</summary>
     public async Task<List<Rerun>> SubmitAsync(IReadOnlyList<QueuedRerun> reruns, CancellationToken cancel)
     {
         if (reruns.Count == 0) return [];
@@ -69,7 +65,7 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
         }
         catch
         {
-            // The caller sees an error, so the later due times must not run behind their back.
+            // The caller gets an error, so the later due times must not run without their knowledge.
             lock (gate) results.FindAll(result => result.IsQueued).ForEach(result => queued.Remove(result.DueTime));
             throw;
         }
@@ -208,7 +204,7 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
         if (queued.Remove(rerun.Place)) log.LogWarning("Cancelled the queued rerun of {DueTime}: {Reason}", rerun.Place, reason);
     }
 
-    /// <summary>Gives all jobs of one workflow the same list, so that the list can be a key.</summary>
+    /// <summary>Returns the same list instance for all jobs of a workflow, so that it can serve as a key.</summary>
     private sealed class Workflows(JobReadModel jobs)
     {
         private readonly JobChains chains = new(jobs.Find);
