@@ -121,12 +121,16 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
 
     private static List<QueuedRerun> Oldest(IEnumerable<QueuedRerun> reruns) => [.. reruns.GroupBy(rerun => rerun.Place.Due).MinBy(same => same.Key)!];
 
-    private Rerun Enqueue(QueuedRerun rerun) =>
-        stopped.IsCancellationRequested ? new Rerun(rerun.Place, null, "this node is stopping; try again on another node")
-        : queued.Count >= MaxQueued ? new Rerun(rerun.Place, null, $"this node already has {MaxQueued:N0} queued reruns; try again later")
-        : !HasRoomFor(rerun.Owner) ? new Rerun(rerun.Place, null, "you have used your share of this node's queued reruns; try again later")
-        : queued.TryAdd(rerun.Place, rerun) ? new Rerun(rerun.Place, rerun.Execution, null) { IsQueued = true }
-        : new Rerun(rerun.Place, null, "it is already queued");
+    private Rerun Enqueue(QueuedRerun rerun)
+    {
+        if (stopped.IsCancellationRequested) return Rejected("this node is stopping; try again on another node");
+        if (queued.Count >= MaxQueued) return Rejected($"this node already has {MaxQueued:N0} queued reruns; try again later");
+        if (!HasRoomFor(rerun.Owner)) return Rejected("you have used your share of this node's queued reruns; try again later");
+        if (!queued.TryAdd(rerun.Place, rerun)) return Rejected("it is already queued");
+        return new Rerun(rerun.Place, rerun.Execution, null) { IsQueued = true };
+
+        Rerun Rejected(string reason) => new(rerun.Place, null, reason);
+    }
 
     private bool HasRoomFor(string? owner) => owner is null || FairShare.Admits(queued.Values.Count(one => one.Owner == owner), queued.Count, MaxQueued);
 
