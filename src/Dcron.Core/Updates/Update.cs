@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Updates;
 
-/// <summary>What the event stream carries to whoever watches. At most once, and may be missed: facts never travel by it.</summary>
+/// <summary>A notification on the event stream. It is delivered at most once and may be lost, so no state may depend on it.</summary>
 public abstract record Update(DateTimeOffset At)
 {
     public sealed record JobChanged(DateTimeOffset At, JobId Job, long Revision, JobChange Change) : Update(At);
@@ -20,11 +20,11 @@ public abstract record Update(DateTimeOffset At)
 
     public sealed record TermBegan(DateTimeOffset At, long Term, string Node) : Update(At);
 
-    /// <summary>A watchdog's alarm: the scheduler, or a part of it, does not answer any more.</summary>
-    /// <param name="What">The scheduler, or which parts of it.</param>
-    /// <param name="DueMeanwhile">At least so many due times have passed since it was last heard.</param>
+    /// <summary>A watchdog alarm: the scheduler, or some of its partitions, stopped responding.</summary>
+    /// <param name="What">Describes the unresponsive scheduler or partitions.</param>
+    /// <param name="DueMeanwhile">At least this many due times have passed since its last response.</param>
     public sealed record SchedulerSilent(DateTimeOffset At, long Term, string Node, string What, int DueMeanwhile) : Update(At);
 }
 
-/// <summary>Updates of one moment, published as one message.</summary>
+/// <summary>Simultaneous updates, published as one message.</summary>
 public sealed record UpdateBatch(ImmutableArray<Update> Updates);

@@ -10,7 +10,7 @@ internal static partial class BodyPatterns
 {
     public static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The total length of the distinct sets in a pattern that the non-backtracking engine is given.</summary>
+    /// <summary>The maximum total length of a pattern's distinct character sets for the non-backtracking engine.</summary>
     private const int MaxSetsLength = 64;
 
     private const RegexOptions Linear = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
@@ -24,7 +24,7 @@ internal static partial class BodyPatterns
         return backtracking;
     }
 
-    // Both engines accept the same constructs. With every set replaced by one letter, the check is cheap.
+    // Accept only constructs that the non-backtracking engine supports. Replacing every set with one letter makes that check cheap.
     private static void RefuseUnsupported(string pattern)
     {
         try
@@ -37,7 +37,7 @@ internal static partial class BodyPatterns
         }
     }
 
-    // A set is a character class, an escape that names characters, or a character beyond ASCII. Other escapes are matched to be skipped.
+    // A set is a character class, an escape that names characters, or a non-ASCII character. Other escapes are matched only to skip them.
     [GeneratedRegex(
         @"(?<set>\[\^?\]?(\\.|[^\]\\])*\]|\\[pP]\{[^}]*\}|\\u....|\\x..|\\c.|\\[0-7]{3}|\\[dDsSwW]|\\?[^\x00-\x7F])|\\.",
         RegexOptions.ExplicitCapture | RegexOptions.Singleline | RegexOptions.CultureInvariant,

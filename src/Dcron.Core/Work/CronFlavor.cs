@@ -4,12 +4,12 @@ namespace Dcron.Core.Work;
 
 /// <summary>The differences between the cron daemons that a node can replace. They agree on daylight saving time.</summary>
 /// <param name="Name">As in <c>dcron.crontabs.flavor</c>.</param>
-/// <param name="Systems">The IDs in <c>os-release</c> of the systems that ship it.</param>
+/// <param name="Systems">The <c>os-release</c> IDs of the distributions that ship this cron.</param>
 public sealed record CronFlavor(string Name, string Title, ImmutableArray<string> Systems)
 {
     public static readonly CronFlavor Debian = new("debian", "Debian's cron", ["debian"]);
 
-    // It is started with -P, and without PAM has the PATH of a systemd service.
+    // Ubuntu starts cron with -P, so without PAM, commands get the PATH of a systemd service.
     public static readonly CronFlavor Ubuntu = new("ubuntu", "Ubuntu's cron", ["ubuntu"])
     {
         Path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin",
@@ -44,12 +44,12 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
 
     public static readonly ImmutableArray<CronFlavor> All = [Debian, Ubuntu, Cronie, Suse];
 
-    /// <summary>For a crontab that sets no <c>PATH</c>.</summary>
+    /// <summary>The default for a crontab that sets no <c>PATH</c>.</summary>
     public string Path { get; private init; } = "/usr/bin:/bin";
 
     public bool PrefersPathOfPam { get; private init; }
 
-    /// <summary>It sets <c>USER</c> as well as <c>LOGNAME</c>.</summary>
+    /// <summary>Whether the daemon sets <c>USER</c> as well as <c>LOGNAME</c>.</summary>
     public bool SetsUser { get; private init; }
 
     /// <summary>Commands get the daemon's <c>LANG</c>, <c>LANGUAGE</c> and <c>LC_*</c>.</summary>
@@ -72,10 +72,10 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>Exists once the <c>@reboot</c> lines have run. Relative to the root directory.</summary>
     public string BootMarker { get; private init; } = "run/crond.reboot";
 
-    /// <summary>In <c>/etc/cron.d</c>, it skips only hidden files and what editors and RPM leave behind.</summary>
+    /// <summary>Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM backups.</summary>
     public bool ReadsAnyName { get; private init; }
 
-    /// <summary>A syntax error stops the whole file, and not only its line.</summary>
+    /// <summary>Whether a syntax error disables the whole file, rather than only its line.</summary>
     public bool IgnoresBrokenFile { get; private init; } = true;
 
     /// <summary>Without <c>cron.allow</c> and <c>cron.deny</c>, every user may have a crontab.</summary>
@@ -84,7 +84,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>Its <c>crontab</c> command expects three header lines in a user's file, and does not show them.</summary>
     public bool HidesSpoolHeader { get; private init; } = true;
 
-    /// <summary>A system's own ID comes before those that it is like. An unknown system gets Debian's.</summary>
+    /// <summary>Matches <c>ID</c> first, then <c>ID_LIKE</c>. An unknown system gets Debian's flavor.</summary>
     /// <param name="osRelease">The text of <c>/etc/os-release</c>.</param>
     public static CronFlavor Detect(string osRelease)
     {

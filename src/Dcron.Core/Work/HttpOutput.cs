@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Dcron.Core.Work;
 
-/// <summary>The output of HTTP work: its remark where it has one, the status line, an empty line, and the answer's body.</summary>
+/// <summary>The output format of an HTTP job: an optional remark, the status line, an empty line and the response body.</summary>
 public static class HttpOutput
 {
-    /// <summary>The same without the status line and what parts it from the body; unchanged where it is no such output, as that of a shell job.</summary>
-    /// <param name="status">What the attempt ended with: its exit code.</param>
+    /// <summary>Removes the status line and the empty line after it. Other output, such as that of a shell job, is returned unchanged.</summary>
+    /// <param name="status">The attempt's exit code, which is the HTTP status.</param>
     public static string WithoutStatus(string output, int? status) => status is { } code ? Without(code.ToString(CultureInfo.InvariantCulture), output) : output;
 
-    /// <summary>The same of HTTP work that still runs, which has no exit code yet.</summary>
+    /// <summary>Removes the status line of a running HTTP attempt, which has no exit code yet.</summary>
     public static string WithoutStatus(string output) => Without("", output);
 
     private static string Without(string status, string output)
@@ -17,7 +17,7 @@ public static class HttpOutput
         var start = IsStatus(output, 0, status) ? 0 : output.IndexOf('\n', StringComparison.Ordinal) + 1;
         if (!IsStatus(output, start, status)) return output;
         var end = output.IndexOf('\n', start);
-        // Headers follow where the job wants to see them.
+        // In verbose output, headers follow the status line, and the output stays unchanged.
         return end >= 0 && end + 1 < output.Length && output[end + 1] == '\n' ? output.Remove(start, end + 2 - start) : output;
     }
 

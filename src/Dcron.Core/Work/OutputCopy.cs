@@ -1,19 +1,19 @@
 namespace Dcron.Core.Work;
 
-/// <summary>A place to which the output of each attempt goes when it has ended, besides the history.</summary>
-/// <param name="Folder">For files: where they are written, on the node that ran the attempt. Else null.</param>
-/// <param name="InHistory">The history keeps the output all the same; else a line that says where it went.</param>
+/// <summary>An additional destination for the output of each finished attempt, besides the history.</summary>
+/// <param name="Folder">The directory for output files, on the node that ran the attempt. Null for other destinations.</param>
+/// <param name="InHistory">Whether the history also keeps the output. Otherwise it keeps one line that names the destination.</param>
 [JobPart]
 public sealed record OutputCopy(
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] OutputPlace To,
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? Folder = null,
     [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] bool InHistory = true)
 {
-    /// <summary>Of an HTTP answer only the body.</summary>
+    /// <summary>Whether to copy only the body of an HTTP response.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool BodyOnly { get; init; }
 
-    /// <summary>Whether a path means the same wherever a program was started, on a node of whatever system.</summary>
+    /// <summary>Whether a path is absolute on Unix or on Windows, regardless of the current platform.</summary>
     public static bool IsAbsolute(string path) => path is ['/', ..] or ['\\', '\\', ..] or [_, ':', '/' or '\\', ..];
 }
 
@@ -23,7 +23,7 @@ public enum OutputPlace
     /// <summary>The log of the node that ran the attempt.</summary>
     Log = 1,
 
-    /// <summary>A file of its own.</summary>
+    /// <summary>A separate file per attempt.</summary>
     File = 2,
 
     /// <summary>The system log of the machine.</summary>

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Dcron.Core.Work;
 
-/// <summary>Adds curl's reading of <c>no_proxy</c> to a proxy. .NET alone knows neither <c>*</c>, nor networks, nor a domain without a leading dot.</summary>
+/// <summary>Applies curl's interpretation of <c>no_proxy</c> to a proxy. .NET supports neither <c>*</c>, networks, nor a domain without a leading dot.</summary>
 public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
 {
     private readonly string[] entries = noProxy.Split([',', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
@@ -13,11 +13,11 @@ public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
         set => inner.Credentials = value;
     }
 
-    /// <summary>The value that counts. Null: there is none.</summary>
+    /// <summary>The effective value of <c>no_proxy</c>, or null if it is not set.</summary>
     public static string? NoProxyOf(Func<string, string?> variable) =>
         new[] { "no_proxy", "NO_PROXY" }.Select(variable).FirstOrDefault(text => text?.Length > 0);
 
-    /// <summary>Host and port of the proxy that a request goes through, without its credentials. Null: it goes directly.</summary>
+    /// <summary>The host and port of a request's proxy, without credentials. Null if the request uses no proxy.</summary>
     public static string? NameOf(IWebProxy proxy, Uri url) => !proxy.IsBypassed(url) && proxy.GetProxy(url) is { } used && used != url ? used.Authority : null;
 
     public Uri? GetProxy(Uri destination) => inner.GetProxy(destination);

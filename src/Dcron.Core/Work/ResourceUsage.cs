@@ -1,6 +1,6 @@
 namespace Dcron.Core.Work;
 
-/// <summary>What the processes of an attempt used.</summary>
-/// <param name="Cpu">User and system time of its first process and of all that were waited for, in whole milliseconds.</param>
-/// <param name="PeakMemory">The most bytes that they were seen to hold in RAM; null: it ended before that could be seen.</param>
+/// <summary>The resources that an attempt's processes used.</summary>
+/// <param name="Cpu">User and system time of the main process and its reaped descendants, in whole milliseconds.</param>
+/// <param name="PeakMemory">The highest observed resident memory, in bytes. Null if the attempt ended before it was measured.</param>
 public sealed record ResourceUsage(TimeSpan Cpu, long? PeakMemory);

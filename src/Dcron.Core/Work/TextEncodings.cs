@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Dcron.Core.Work;
 
-/// <summary>The encodings that answers and programs name, those of Windows and of East Asia among them.</summary>
+/// <summary>Looks up the text encodings of HTTP responses and programs, including Windows and East Asian code pages.</summary>
 public static class TextEncodings
 {
-    /// <summary>Null: nobody knows one of that name.</summary>
+    /// <summary>Returns null if the name is unknown.</summary>
     public static Encoding? Find(string name)
     {
         try

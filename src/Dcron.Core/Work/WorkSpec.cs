@@ -3,24 +3,20 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Work;
 
-/// <summary>What a job does when it runs. One record a kind; the kind selects the runner.</summary>
+/// <summary>What a job does when it runs. Each job type has its own record, and the type selects the runner.</summary>
 [JobPart]
 public abstract record WorkSpec
 {
-    /// <summary>The word for this kind in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c>, <c>foreign</c>.</summary>
+    /// <summary>The job type's name in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c> or <c>foreign</c>.</summary>
     public abstract string Kind { get; }
 }
 
-/// <summary>
-/// A process: either <see cref="Command"/>, given to <see cref="Shell"/> with <c>-c</c>, or <see cref="Arguments"/>, started as they
-/// stand (the first is the program). A job has exactly one of the two; a run by hand may give its command arguments, which are then the
-/// command's positional parameters.
-/// </summary>
+/// <summary>A process: either <see cref="Command"/>, passed to <see cref="Shell"/> with <c>-c</c>, or <see cref="Arguments"/>, executed directly with the first as the program. A job has exactly one of the two. A manual run may add arguments to a command, which become its positional parameters.</summary>
 public sealed record ShellWork : WorkSpec
 {
     public const string KindName = "shell";
 
-    /// <summary>As <see cref="WorkingDirectory"/>, also before a slash: the home folder of the account that the job runs as.</summary>
+    /// <summary>As <see cref="WorkingDirectory"/> or its first segment, this means the home directory of the job's account.</summary>
     public const string HomeFolder = "~";
 
     public override string Kind => KindName;
@@ -31,18 +27,18 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public ImmutableArray<string> Arguments { get; init; } = [];
 
-    /// <summary>The shell for <see cref="Command"/>; null: <c>/bin/sh</c>, on Windows <c>cmd.exe</c>.</summary>
+    /// <summary>The shell for <see cref="Command"/>. The default is <c>/bin/sh</c>, or <c>cmd.exe</c> on Windows.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Shell { get; init; }
 
-    /// <summary>Null: the home folder of <see cref="User"/> where one is set, else the node's own working directory.</summary>
+    /// <summary>The default is the home directory of <see cref="User"/> if that is set, or else the node's working directory.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? WorkingDirectory { get; init; }
 
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Environment { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>The account to run as; null: the node's own. Needs a node that runs as root.</summary>
+    /// <summary>The account to run as, or null for the node's own. Requires a node that runs as root.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? User { get; init; }
 
@@ -50,18 +46,18 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public string? Stdin { get; init; }
 
-    /// <summary>Bytes of memory that it and all it starts may hold; beyond them they are killed. Null: no limit. Needs a node on Linux.</summary>
+    /// <summary>The memory limit in bytes for the process and its descendants, which are killed if they exceed it. Null for no limit. Requires Linux.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public long? MemoryLimit { get; init; }
 
-    /// <summary>What it writes its output in, by one of the names that <see cref="TextEncodings"/> knows; null: UTF-8.</summary>
+    /// <summary>The output's encoding, as a name known to <see cref="TextEncodings"/>. The default is UTF-8.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? OutputEncoding { get; init; }
 
-    /// <summary>What each line of standard error begins with under <see cref="MarkStderr"/>.</summary>
+    /// <summary>The prefix of each line of standard error if <see cref="MarkStderr"/> is set.</summary>
     public const string StderrMark = "stderr: ";
 
-    /// <summary>Standard error has a pipe of its own, and its lines are marked. The price is their exact place among the others.</summary>
+    /// <summary>Whether standard error has its own pipe and its lines are marked. Their exact order relative to standard output is then lost.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool MarkStderr { get; init; }
 
@@ -82,7 +78,7 @@ public sealed record ShellWork : WorkSpec
     public override int GetHashCode() => HashCode.Combine(Command, Arguments.Length, User);
 }
 
-/// <summary>An HTTP request that succeeds when the answer is what was expected.</summary>
+/// <summary>An HTTP request that succeeds if the response meets the expectations.</summary>
 public sealed record HttpWork : WorkSpec
 {
     public const string KindName = "http";
@@ -101,7 +97,7 @@ public sealed record HttpWork : WorkSpec
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public string? Body { get; init; }
 
-    /// <summary>Status codes that mean success; empty: 200 to 299.</summary>
+    /// <summary>Status codes that mean success. If empty, 200 to 299.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public ImmutableArray<int> ExpectedStatus { get; init; } = [];
 
@@ -109,15 +105,15 @@ public sealed record HttpWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool AnyStatus { get; init; }
 
-    /// <summary>A regular expression that the body must match; null: any body.</summary>
+    /// <summary>A regular expression that the body must match, or null to accept any body.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? ExpectedBody { get; init; }
 
-    /// <summary>The output shows the headers of the request and of the answer as well.</summary>
+    /// <summary>Whether the output includes the request and response headers.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool Verbose { get; init; }
 
-    /// <summary>A line with which the output of each run begins, such as what of the job could not be sent; null: none.</summary>
+    /// <summary>An optional first line for each run's output, such as a note about parts of the job that could not be sent.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Remark { get; init; }
 
@@ -127,9 +123,9 @@ public sealed record HttpWork : WorkSpec
 
     public HttpTls Tls { get; init; } = HttpTls.Default;
 
-    /// <summary>The pattern of <see cref="ExpectedBody"/> as every node reads it. Compiling is cheap, and matching has a timeout.</summary>
-    /// <exception cref="ArgumentException">It is no regular expression.</exception>
-    /// <exception cref="NotSupportedException">It needs what cannot be matched in linear time: look-around, back-references, very large repeats.</exception>
+    /// <summary>Compiles an <see cref="ExpectedBody"/> pattern, identically on every node. Compiling is cheap, and matching has a timeout.</summary>
+    /// <exception cref="ArgumentException">The pattern is not a valid regular expression.</exception>
+    /// <exception cref="NotSupportedException">The pattern cannot be matched in linear time, because it uses look-around, back-references or very large repeats.</exception>
     public static Regex BodyPattern(string pattern) => BodyPatterns.Compile(pattern);
 
     public bool Equals(HttpWork? other) => JobFields.All.AreEqual(this, other);
@@ -137,10 +133,10 @@ public sealed record HttpWork : WorkSpec
     public override int GetHashCode() => HashCode.Combine(Method, Url, Body);
 }
 
-/// <summary>How an HTTPS server is trusted and how the node shows who it is. Paths are read on the node that runs the job.</summary>
+/// <summary>Server verification and client authentication for an HTTPS job. Paths are read on the node that runs the job.</summary>
 /// <param name="SkipVerify">Accept any certificate.</param>
-/// <param name="CaFile">PEM file of authorities to trust instead of the system's; null: the system's.</param>
-/// <param name="CertificateFile">PEM client certificate; null: none.</param>
+/// <param name="CaFile">A PEM file of CAs to trust, or null to use the system's.</param>
+/// <param name="CertificateFile">An optional PEM client certificate.</param>
 /// <param name="KeyFile">PEM key of the client certificate.</param>
 [JobPart]
 public sealed record HttpTls(
@@ -159,23 +155,20 @@ public sealed record NoopWork : WorkSpec
     public override string Kind => KindName;
 }
 
-/// <summary>
-/// Work that another scheduler's client asked for and that no runner of Dcron can perform, kept as it was written. Each attempt of it
-/// fails, and says so.
-/// </summary>
+/// <summary>Work submitted through another scheduler's API that no Dcron runner supports. It is stored as written, and each attempt fails with the reason.</summary>
 public sealed record ForeignWork : WorkSpec
 {
     public const string KindName = "foreign";
     public override string Kind => KindName;
 
-    /// <summary>What the other scheduler would run it with; may be empty.</summary>
+    /// <summary>The other scheduler's executor name. May be empty.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string Executor { get; init; } = "";
 
     [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Config { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>Why it cannot run, for people.</summary>
+    /// <summary>Why it cannot run, as shown to users.</summary>
     [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]
     public string Reason { get; init; } = "";
 

@@ -5,7 +5,7 @@ using YamlDotNet.Core.Events;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>The line of each field in a valid JSON or YAML file of documents. A list at the top counts as its items.</summary>
+/// <summary>The line number of each field in a valid JSON or YAML file of documents. Each item of a top-level list is a document.</summary>
 public sealed class FieldLines
 {
     private readonly List<Dictionary<string, int>> documents = [];
@@ -52,8 +52,8 @@ public sealed class FieldLines
         return lines;
     }
 
-    /// <summary>For a field that is missing, the line of the nearest one that contains it.</summary>
-    /// <param name="document">From 0.</param>
+    /// <summary>The field's line. For a missing field, the line of its nearest existing parent.</summary>
+    /// <param name="document">The zero-based index of the document.</param>
     /// <param name="field">As in <see cref="Problem.Field"/>.</param>
     public int LineOf(int document, string field)
     {
@@ -64,7 +64,7 @@ public sealed class FieldLines
 
     private void Open(int line, bool isList) => open.Push(new Container(isList && open.Count == 0 ? null : Add(line, ""), isList));
 
-    /// <summary>Takes a key or a value, and returns its path.</summary>
+    /// <summary>Records a key or a value, and returns its path.</summary>
     private string Add(int line, string text)
     {
         if (!open.TryPeek(out var parent) || parent.Path is null)
@@ -81,7 +81,7 @@ public sealed class FieldLines
         return parent.Current;
     }
 
-    /// <param name="Path">Null: it is a list of documents.</param>
+    /// <param name="Path">Null for a top-level list of documents.</param>
     private sealed record Container(string? Path, bool IsList)
     {
         public int Count { get; set; }

@@ -3,20 +3,17 @@ using YamlDotNet.Core;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>
-/// Turns YAML into JSON by the core schema of YAML 1.2: <c>on</c>, <c>yes</c> and dates are text. Anchors and aliases are resolved. What
-/// JSON cannot say is an error, with its line.
-/// </summary>
+/// <summary>Converts YAML to JSON by the YAML 1.2 core schema, so <c>on</c>, <c>yes</c> and dates are strings. Anchors and aliases are resolved. Anything that JSON cannot represent is an error with a line number.</summary>
 public static class YamlDocuments
 {
-    /// <summary>What aliases may add to a file with many documents.</summary>
+    /// <summary>The default limit on bytes added by alias expansion, for a file with many documents.</summary>
     private const int MaxCopiedInFile = 64 << 20;
 
-    /// <param name="maxCopiedBytes">What aliases may add to the text.</param>
-    /// <exception cref="UnreadableYamlException">It is no YAML, or has no JSON form.</exception>
+    /// <param name="maxCopiedBytes">The maximum number of bytes that alias expansion may add.</param>
+    /// <exception cref="UnreadableYamlException">The text is not valid YAML, or cannot be represented as JSON.</exception>
     public static List<JsonElement> Parse(string text, int maxCopiedBytes = MaxCopiedInFile)
     {
-        // YAML forbids it, and the library can take it for the end of the text.
+        // YAML forbids NUL, and the library may treat it as the end of the text.
         if (text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at)
             throw new UnreadableYamlException(text.AsSpan(0, at).Count('\n') + 1, at - text.AsSpan(0, at).LastIndexOf('\n'), "unexpected NUL character");
         try
@@ -29,7 +26,7 @@ public static class YamlDocuments
         }
     }
 
-    // The two ways in which a schedule that was not quoted is misread, by the character that YAML keeps for itself.
+    // Adds a hint for an unquoted schedule, whose leading * or @ is reserved in YAML.
     private static string Why(YamlException e, string text)
     {
         var message = e.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');

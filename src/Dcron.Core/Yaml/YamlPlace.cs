@@ -1,6 +1,6 @@
 namespace Dcron.Core.Yaml;
 
-/// <summary>Where a node stands in a job document, as far as that changes how a plain scalar is read.</summary>
+/// <summary>A node's position in a job document, where that affects how a plain scalar is read.</summary>
 internal enum YamlPlace
 {
     Other,

@@ -7,12 +7,12 @@ using ScalarEvent = YamlDotNet.Core.Events.Scalar;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>A scalar of YAML as JSON: text when it is quoted, else by its form, as the core schema of YAML 1.2 has it.</summary>
+/// <summary>Converts a YAML scalar to JSON. A quoted scalar is a string, and a plain one is typed by the YAML 1.2 core schema.</summary>
 internal static partial class YamlScalar
 {
     private const string TextTag = "tag:yaml.org,2002:str";
 
-    /// <exception cref="YamlException">It has no JSON form.</exception>
+    /// <exception cref="YamlException">The scalar cannot be represented in JSON.</exception>
     public static void Write(Utf8JsonWriter json, ScalarEvent scalar, YamlPlace place)
     {
         var text = scalar.Value;
@@ -23,13 +23,13 @@ internal static partial class YamlScalar
         else WritePlain(json, scalar, text);
     }
 
-    // A command gets the default of an input as text, and the version 1.10 is not 1.1.
+    // A command receives an input's default as text, so a version such as 1.10 must not become 1.1.
     private static bool StaysAsWritten(string text, YamlPlace place) =>
         place == YamlPlace.TextDefault ? !IsNull(text) : place == YamlPlace.NumberDefault && DecimalNumber().IsMatch(text);
 
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 
-    /// <summary>Whether the text would be read as something else where it is not quoted, here or by readers of YAML 1.1.</summary>
+    /// <summary>Whether the unquoted text would be read as something else, by this parser or by a YAML 1.1 parser.</summary>
     public static bool NeedsQuotes(string text) =>
         text is "" or "~" or "<<" or "=" || text.ToLowerInvariant() is "null" or "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n"
         || Marked().IsMatch(text) || Octal().IsMatch(text) || Hexadecimal().IsMatch(text) || Fraction().IsMatch(text) || NotFinite().IsMatch(text) || Older().IsMatch(text);
@@ -60,17 +60,17 @@ internal static partial class YamlScalar
 
     private static YamlException Wrong(ScalarEvent scalar, string message) => new(scalar.Start, scalar.End, message);
 
-    // Characters that YAML keeps for itself where they stand.
+    // Characters that YAML reserves in these positions.
     [GeneratedRegex("^[&*!%@`'\"#|>{}\\[\\],]|^[-?:]( |$)|: |:$| #|^ | $", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Marked();
 
-    // Numbers with _ in them, binary ones, times and dates of YAML 1.1.
+    // YAML 1.1 literals: numbers with underscores, binary numbers, times and dates.
     [GeneratedRegex(
         @"^[-+]?([0-9][0-9_]*(\.[0-9_]*)?|0b[01_]+|0x[0-9a-fA-F_]+|[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?)$|^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt ].*)?$",
         RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Older();
 
-    // Converting a whole number of any length exactly could take for ever; beyond this it is read as a fraction is.
+    // Exact conversion of a very long integer is slow, so a longer one is read as a floating-point number.
     [GeneratedRegex("^[-+]?[0-9]{1,100}$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Whole();
 

@@ -8,8 +8,8 @@ using YamlDotNet.Core.Events;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>Writes what a parser reads as JSON at once, so that a file of any length needs little memory. Only what has an anchor is kept.</summary>
-/// <param name="maxCopiedBytes">Aliases of aliases can make a short file endless. What stands in the file itself is not counted.</param>
+/// <summary>Streams parser events to JSON, so that a long file needs little memory. Only anchored nodes are retained.</summary>
+/// <param name="maxCopiedBytes">Limits alias expansion, because nested aliases can make a short file huge. The file's own content is not counted.</param>
 internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 {
     private const int MaxDepth = 32;
@@ -44,7 +44,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         {
             return parser.MoveNext() ? parser.Current! : throw new YamlException("unexpected end of input");
         }
-        // For some mistakes the library throws what its parts do, without a position.
+        // For some syntax errors, the library throws internal exceptions without a position.
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException or OverflowException)
         {
             throw new YamlException(after, after, "invalid YAML after this point; check for an unclosed bracket or an invalid tag or escape sequence", e);
@@ -116,7 +116,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         json.WriteEndObject();
     }
 
-    // The kind of an input may stand after its default.
+    // An input's kind may follow its default, so look ahead.
     private YamlPlace PlaceOfDefault(List<ParsingEvent> input)
     {
         var members = new Source(Replay(input, from: 1), IsCopy: false);
@@ -158,6 +158,6 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 
     private static YamlException Wrong(ParsingEvent at, string message) => new(at.Start, at.End, message);
 
-    /// <param name="IsCopy">It repeats what an alias refers to.</param>
+    /// <param name="IsCopy">Whether the source replays the target of an alias.</param>
     private sealed record Source(Func<ParsingEvent> Next, bool IsCopy);
 }

@@ -5,10 +5,7 @@ using YamlDotNet.Core.Events;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>
-/// Writes JSON as YAML for people: without quotes where no reader needs them, and texts of several lines as such. <see cref="YamlDocuments"/>
-/// reads the same back.
-/// </summary>
+/// <summary>Writes JSON as readable YAML, with quotes only where a parser needs them, and multi-line strings as literal blocks. <see cref="YamlDocuments"/> reads it back unchanged.</summary>
 public static class YamlWriter
 {
     private static readonly EmitterSettings Settings = new(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024, indentSequences: true);
@@ -27,7 +24,7 @@ public static class YamlWriter
         End(yaml);
     }
 
-    /// <summary>Writes the items as they arrive, so that a long list needs no memory.</summary>
+    /// <summary>Writes the items as they arrive, so that a long list is not buffered.</summary>
     public static async Task WriteListAsync(TextWriter output, IAsyncEnumerable<JsonElement> items)
     {
         var yaml = Begin(output);
@@ -86,7 +83,7 @@ public static class YamlWriter
     private static void WriteScalar(Emitter yaml, string text, ScalarStyle style) =>
         yaml.Emit(new YamlDotNet.Core.Events.Scalar(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: true));
 
-    // What a block would not give back as it was stays in quotes.
+    // Text that would not survive a round trip as a literal block is quoted instead.
     private static bool IsBlock(string text) =>
         text.Contains('\n', StringComparison.Ordinal) && !char.IsWhiteSpace(text[0]) && !text.Contains(" \n", StringComparison.Ordinal) && !text.EndsWith(' ')
         && !text.Any(c => (char.IsControl(c) && c != '\n') || c is '\u0085' or '\u2028' or '\u2029' or '\uFEFF' || char.IsSurrogate(c));

@@ -5,10 +5,7 @@ using System.Text;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>
-/// Finds an address that nobody reaches during the join, and not at the first start: the machine that joins listens at its remoting address for that
-/// moment, and the node that answers calls it there.
-/// </summary>
+/// <summary>Detects an unreachable remoting address during the join, rather than at the first start. The joining machine briefly listens on that address, and the node that handles the join connects to it.</summary>
 internal sealed class CallBack : IDisposable
 {
     private const int NonceLength = 32;
@@ -26,7 +23,7 @@ internal sealed class CallBack : IDisposable
 
     public string Nonce { get; } = RandomNumberGenerator.GetHexString(NonceLength);
 
-    /// <summary>Why that is not where the machine is, as a clause; null: it is. Nothing is sent there.</summary>
+    /// <summary>Returns why the joining machine is not reachable at this address, as a clause, or null if it is. It sends no data.</summary>
     public static async Task<string?> TryAsync(DnsEndPoint address, string nonce, TimeProvider clock)
     {
         const string stranger = "another program is listening on that port";
@@ -58,7 +55,7 @@ internal sealed class CallBack : IDisposable
             }
             catch (SocketException)
             {
-                // Members that look for an earlier node of this address hang up at once.
+                // Members that probe for a previous node at this address disconnect immediately.
             }
             catch (InvalidOperationException)
             {

@@ -5,16 +5,16 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>A certificate with its intermediate ones, and its key, in files that somebody else renews.</summary>
+/// <summary>The files of an externally renewed certificate, with its intermediates and its key.</summary>
 /// <param name="Key">May be the same file.</param>
 internal sealed record CertificateFiles(string Certificate, string Key)
 {
     /// <summary>All certificates in a file.</summary>
-    /// <exception cref="TrustException">There is none.</exception>
+    /// <exception cref="TrustException">The file contains no certificate.</exception>
     public static ImmutableArray<X509Certificate2> AllIn(string path) => TrustException.Reading(
         path, text => Pem.Certificates(text) is { IsEmpty: false } all ? all : throw new CryptographicException("it contains no PEM certificate"));
 
-    /// <summary>Is another text when the file has changed. A new key comes with a new certificate.</summary>
+    /// <summary>A value that changes when the certificate file does. A new key always comes with a new certificate.</summary>
     public string Stamp() => TrustException.Reading(Certificate, text => text);
 
     /// <exception cref="TrustException">The files cannot be used.</exception>

@@ -5,10 +5,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>What a machine that cannot use remoting yet, or no longer, says to a node that signs: JSON by POST. Fields are only added, with defaults.</summary>
+/// <summary>JSON POST requests to a signing node, for machines that cannot use remoting yet or any longer. Fields may only be added, with defaults.</summary>
 internal static class JoinProtocol
 {
-    /// <summary>Who asks for this name is shown the node's certificate of the cluster, also where browsers get another.</summary>
+    /// <summary>A client that requests this TLS server name gets the node's cluster certificate, even if browsers get another.</summary>
     public const string ServerName = "join.dcron";
 
     public const string Offer = "/trust/offer";
@@ -23,26 +23,26 @@ internal static class JoinProtocol
     };
 }
 
-/// <summary>Asks what an invitation is for, and spends nothing.</summary>
+/// <summary>Asks what an invitation grants, without using it up.</summary>
 internal sealed record OfferRequest(string Token, string Key);
 
-/// <param name="Clock">Of the node that answers.</param>
-/// <param name="LocalKeys">Settings of the store that a scheduler node does not get, since they hold for that machine alone.</param>
+/// <param name="Clock">The responding node's current time.</param>
+/// <param name="LocalKeys">Store settings that are not passed to a joining scheduler node, because they are specific to one machine.</param>
 internal sealed record Offer(ImmutableArray<string> Roles, bool RunsEtcd, DateTimeOffset Clock, string[] LocalKeys)
 {
-    /// <summary>Of the etcd that the cluster runs; null: none, or not known.</summary>
+    /// <summary>The version of the cluster's managed etcd. Null if there is none or it is unknown.</summary>
     public Version? EtcdVersion { get; init; }
 }
 
-/// <param name="Nonce">What the machine says meanwhile to whoever connects to its remoting address.</param>
-/// <param name="Signature">Of the token, by the node's key.</param>
+/// <param name="Nonce">The value that the joining machine sends to any client that connects to its remoting address.</param>
+/// <param name="Signature">The token, signed with the node's key.</param>
 internal sealed record JoinRequest(string Token, TrustedNode Node, ImmutableArray<string> Hosts, bool Replace, string Nonce, string Signature);
 
 /// <param name="Settings">As HOCON.</param>
-/// <param name="StoreGrant">Null: the node is to run no etcd.</param>
+/// <param name="StoreGrant">Null if the node should not run etcd.</param>
 internal sealed record JoinAnswer(Issued Issued, string Settings, string? StoreGrant);
 
-/// <summary>Whoever plays it again gets a certificate of a key that they do not have.</summary>
+/// <summary>A replayed request is harmless: it yields a certificate for a key that the attacker does not have.</summary>
 internal sealed record RenewRequest(string Key, ImmutableArray<string> Hosts, string Signature)
 {
     public static RenewRequest Of(ECDsa key, ImmutableArray<string> hosts) => new(NodeKeys.Of(key), hosts, NodeKeys.Sign(key, Signed(hosts)));
@@ -53,5 +53,5 @@ internal sealed record RenewRequest(string Key, ImmutableArray<string> Hosts, st
 }
 
 /// <param name="Certificate">As PEM.</param>
-/// <param name="Authorities">With their keys, the present one first; only for a scheduler node that joins.</param>
+/// <param name="Authorities">The CAs with their private keys, the current one first. Only for a joining scheduler node.</param>
 internal sealed record Issued(string Certificate, ClusterTrust Cluster, ImmutableArray<string> Authorities);

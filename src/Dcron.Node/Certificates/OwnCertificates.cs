@@ -4,7 +4,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>Credentials of an authority that is not Dcron's, in files that settings name. They are read again when they change.</summary>
+/// <summary>Credentials from an external CA, in configured files that are reloaded when they change.</summary>
 /// <exception cref="TrustException">The files cannot be used.</exception>
 internal sealed class OwnCertificates(string folder, OwnCertificates.Source source, TimeProvider clock)
     : TrustFiles(folder, source.Read(Known(folder), now: null), clock)
@@ -36,7 +36,7 @@ internal sealed class OwnCertificates(string folder, OwnCertificates.Source sour
         : ReadCluster(folder) is { Id: ClusterId } known ? known
         : throw new TrustException($"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere");
 
-    /// <param name="Host">By which others reach this node.</param>
+    /// <param name="Host">The host name by which other nodes reach this one.</param>
     internal sealed record Source(CertificateFiles Files, string Authorities, ImmutableSortedDictionary<string, ImmutableArray<string>> Roles, string Host)
     {
         public NodeCredentials Read(ClusterTrust cluster, DateTimeOffset? now)

@@ -7,7 +7,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>Speaks <see cref="JoinProtocol"/> to one node. Nothing is sent before its certificate is believed.</summary>
+/// <summary>A <see cref="JoinProtocol"/> client for one node. It sends nothing until the node's certificate is verified.</summary>
 internal sealed class SignerClient : IDisposable
 {
     private readonly string address;
@@ -15,7 +15,7 @@ internal sealed class SignerClient : IDisposable
     private string? disbelief;
 
     /// <param name="address">As host:port.</param>
-    /// <param name="whyNot">Why a certificate is not that of a node to be asked, as a clause; null: it is.</param>
+    /// <param name="whyNot">Returns why the server's certificate is rejected, as a clause, or null to accept it.</param>
     public SignerClient(string address, Func<X509Certificate2, string?> whyNot, TimeSpan timeout)
     {
         this.address = address;
@@ -31,10 +31,10 @@ internal sealed class SignerClient : IDisposable
         http = new HttpClient(new ConnectionResetHandler(handler)) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
     }
 
-    /// <summary>This machine's end of the last connection.</summary>
+    /// <summary>The local address of the last connection.</summary>
     public IPAddress? LocalAddress { get; private set; }
 
-    /// <exception cref="StartException"><see cref="NodeExitCode.Refused"/> where nothing was done for certain.</exception>
+    /// <exception cref="StartException">Its code is <see cref="NodeExitCode.Refused"/> if the request certainly had no effect.</exception>
     public async Task<T> PostAsync<T>(string path, object request, CancellationToken cancel)
     {
         try

@@ -4,11 +4,11 @@ using Dcron.Core.Files;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>A certificate cannot be read, used or had; the message is for people.</summary>
+/// <summary>A certificate cannot be read, used or obtained. The message is for the operator.</summary>
 internal sealed class TrustException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>What a file says.</summary>
-    /// <exception cref="TrustException">It names the file.</exception>
+    /// <summary>Reads and parses a file.</summary>
+    /// <exception cref="TrustException">The file cannot be read or parsed. The message names it.</exception>
     public static T Reading<T>(string path, Func<string, T> understand)
     {
         try

@@ -5,8 +5,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>Where a node's credentials come from, and the one that changes them: first in the files, then in <see cref="Trust"/>.</summary>
-/// <param name="folder"><c>trust</c> in the data folder.</param>
+/// <summary>The source of a node's credentials, and their only writer. It changes the files first, then <see cref="Trust"/>.</summary>
+/// <param name="folder">The <c>trust</c> subdirectory of the data directory.</param>
 internal abstract class TrustFiles(string folder, NodeCredentials first, TimeProvider clock)
 {
     protected const string ClusterFile = "cluster.json";
@@ -22,7 +22,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
 
     public static string FolderIn(string dataDir) => Path.Combine(dataDir, "trust");
 
-    /// <summary>Takes what the keeper has told, unless something later is here.</summary>
+    /// <summary>Applies an update from the trust keeper, unless the local version is at least as new.</summary>
     public void Follow(ClusterTrust told)
     {
         lock (Gate)
@@ -49,12 +49,12 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
         }
     }
 
-    /// <summary>Takes a new certificate where one is due, or there.</summary>
-    /// <returns>False: all is as it was.</returns>
-    /// <exception cref="TrustException">The old one stays.</exception>
+    /// <summary>Renews the certificate if it is due, or loads a new one if the files have changed.</summary>
+    /// <returns>False if the certificate is unchanged.</returns>
+    /// <exception cref="TrustException">The refresh failed, and the old certificate stays in use.</exception>
     public abstract Task<bool> RefreshAsync(CancellationToken cancel);
 
-    /// <summary>Writes what else follows from it, and gives the credentials with it.</summary>
+    /// <summary>Writes any other files that the update requires, and returns the updated credentials.</summary>
     protected abstract NodeCredentials Prepare(ClusterTrust told);
 
     protected static ClusterTrust ReadCluster(string folder) => TrustException.Reading(

@@ -7,15 +7,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;
 
-/// <summary>The credentials that <c>init</c> or <c>join</c> has left, of the cluster's own authority. A scheduler node has its key here, and signs.</summary>
-/// <param name="hosts">What this node's certificate is to name.</param>
-/// <param name="lifetime">Of the certificates that this node signs.</param>
+/// <summary>The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also stores the CA's key here, and signs certificates.</summary>
+/// <param name="hosts">The host names that this node's certificate must cover.</param>
+/// <param name="lifetime">The lifetime of the certificates that this node signs.</param>
 /// <exception cref="TrustException">The files cannot be used.</exception>
 internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, TimeSpan lifetime, TimeProvider clock) : TrustFiles(folder, Read(folder), clock)
 {
     public const string AuthorityName = "Dcron authority";
 
-    /// <summary>For browsers and curl; the node itself goes by cluster.json.</summary>
+    /// <summary>For browsers and curl. The node itself uses cluster.json.</summary>
     public const string AuthoritiesFile = "authorities.pem";
 
     public const string NodeFile = "node.pem";
@@ -49,9 +49,9 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         foreach (var (text, name) in issued.Authorities.Zip([KeyFile, NextKeyFile])) PrivateFile.Write(Path.Combine(folder, name), text);
     }
 
-    /// <summary>A certificate for a node of the cluster, with the name and roles that the keeper has for its key.</summary>
-    /// <param name="withKeys">A scheduler node gets the authorities' keys as well.</param>
-    /// <exception cref="TrustException">It is no such node, or this one cannot sign.</exception>
+    /// <summary>Issues a certificate for a cluster node, with the name and roles registered for its key.</summary>
+    /// <param name="withKeys">Whether a scheduler node also gets the CAs' private keys.</param>
+    /// <exception cref="TrustException">The node is unknown or revoked, or this node cannot sign.</exception>
     public Issued Issue(string key, IEnumerable<string> names, bool withKeys = false)
     {
         lock (Gate)
@@ -69,7 +69,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     public static string Revoked(string node, DateTimeOffset at) =>
         $"The node {node} {WasRevoked} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
-    /// <summary>Asks for a certificate only to hear it refused. Returns the words of a signer that knows this node as revoked; null: none does.</summary>
+    /// <summary>Requests a renewal only to learn whether this node is revoked. Returns a signer's revocation message, or null if there is none.</summary>
     public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
     {
         var answers = await Task.WhenAll(Trust.Present.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(RefusalOfAsync));
@@ -91,7 +91,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         }
     }
 
-    /// <summary>The new authority that the cluster asks for; null: it asks for none, or not this node.</summary>
+    /// <summary>Creates the new CA that the cluster has requested. Null if none is requested or this node cannot sign.</summary>
     public TrustCommand.Propose? Proposal()
     {
         lock (Gate)
@@ -149,7 +149,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         || !hosts.All(host => NodeCredentials.Names(own, host))
         || (Trust.Present is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
 
-    // While an authority is rolled in only listed nodes are believed, and the keeper may be on one that joined when this one was off.
+    // During a CA rotation only known nodes are trusted, and the trust keeper may run on a node that joined while this one was offline.
     private async Task CatchUpAsync(CancellationToken cancel)
     {
         var cluster = Trust.Present.Cluster;
@@ -160,7 +160,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name)) Follow((await AskSignersAsync(RenewRequest.Of(key, hosts), cancel)).Cluster);
     }
 
-    // Over HTTPS, since remoting takes no certificate that has expired.
+    // Uses HTTPS, because remoting rejects an expired certificate.
     private async Task<Issued> AskSignersAsync(RenewRequest request, CancellationToken cancel)
     {
         var failures = new List<string>();

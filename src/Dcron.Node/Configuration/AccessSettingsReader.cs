@@ -10,7 +10,7 @@ internal static class AccessSettingsReader
     private static readonly Expected Domains = new("domain names", "[\"example.org\"]", text => Uri.CheckHostName(text) == UriHostNameType.Dns);
     private static readonly Expected Networks = new("IP addresses or networks", "[\"10.0.0.5\", \"10.1.0.0/16\"]", text => NetworkOf(text) is not null);
 
-    /// <param name="secured">The node has a certificate of its cluster.</param>
+    /// <param name="secured">Whether the node has a cluster certificate.</param>
     public static AccessSettings Read(SettingsReader root, bool secured, List<string> warnings)
     {
         var keys = root.Under("dcron.auth");

@@ -4,22 +4,22 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>The settings that must be the same on all nodes of a role, which each node tells the others.</summary>
+/// <summary>The settings that must be equal on all nodes of a role, which each node advertises to the others.</summary>
 internal static class AgreedKeys
 {
     private const string Labels = "dcron.limits.labels";
 
-    // By these the node that schedules decides, and any scheduler node may be it tomorrow.
+    // The active scheduler uses these, and any scheduler node may become active.
     private static readonly string[] OfSchedulers =
         ["dcron.limits.cluster", "dcron.scheduler.runaway.factor", "dcron.scheduler.runaway.floor"];
 
     private static readonly string[] TimesOfSchedulers =
         ["dcron.scheduler.arm-ahead", "dcron.scheduler.doubt-grace", "dcron.scheduler.no-node-grace", "dcron.trash.max-age"];
 
-    // The scheduler must know for how long an executor may start work by itself.
+    // The scheduler must know how long an executor may start work without confirmation.
     private static readonly string[] TimesOfAll = ["dcron.executor.warrant"];
 
-    /// <summary>What a node of these roles tells, by key; the same value has the same text, however it was written.</summary>
+    /// <summary>The settings that a node with these roles advertises, by key. Values are normalized, so that equal ones have equal text.</summary>
     public static ImmutableSortedDictionary<string, string> Of(SettingsReader keys, IReadOnlyCollection<string> roles)
     {
         var told = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -38,7 +38,7 @@ internal static class AgreedKeys
         return told.ToImmutable();
     }
 
-    // A file is its node's alone: another scheduler node would take over without the jobs.
+    // A SQLite file is local to its node, so another scheduler node would take over without the jobs.
     private static string StoreOf(SettingsReader keys) =>
         keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal) ? "etcd"
         : keys.Text("akka.persistence.journal.sql.provider-name").StartsWith("SQLite", StringComparison.Ordinal) ? $"SQLite of {keys.Text("dcron.node.name")}"
@@ -47,7 +47,7 @@ internal static class AgreedKeys
     private static string LabelsOf(SettingsReader keys) =>
         Joined(keys.Entries(Labels).Select(limit => $"{limit.Name}:{keys.Number(limit.Value.Path)}").Order(StringComparer.Ordinal));
 
-    // A scheduler node without channels would take over and notify nobody.
+    // A scheduler node without the same channels would stop sending notifications after a failover.
     private static string ReceiversOf(SettingsReader keys) => Joined(new AlertSettingsReader(keys).Read().Policy.Channels.Select(channel => channel.Name));
 
     private static string Joined(IEnumerable<string> values) => string.Join(' ', values.DefaultIfEmpty("none"));

@@ -4,7 +4,7 @@ namespace Dcron.Node.Configuration;
 
 internal static class AkkaSections
 {
-    // Sections in which Akka takes keys of the user's own making.
+    // Sections in which Akka accepts user-defined keys.
     private static readonly string[] Open =
     [
         "akka.actor.deployment", "akka.actor.serializers", "akka.actor.serialization-bindings", "akka.actor.serialization-identifiers",
@@ -12,7 +12,7 @@ internal static class AkkaSections
         "akka.persistence.snapshot-store-plugin-fallback", "akka.remote.dot-netty.tcp.ssl", "akka.remote.default-remote-dispatcher",
     ];
 
-    // A journal or snapshot plugin may also set what the fallback of all plugins has.
+    // A journal or snapshot plugin may also set any key of the plugins' shared fallback section.
     private static readonly string[] Plugins = ["akka.persistence.journal.", "akka.persistence.snapshot-store."];
 
     public static bool IsOpen(string path) =>

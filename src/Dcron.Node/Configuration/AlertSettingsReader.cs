@@ -15,10 +15,10 @@ using MailKit.Security;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Makes <see cref="AlertSettings"/> of the keys, and notes all that is wrong with them.</summary>
+/// <summary>Reads <see cref="AlertSettings"/> from the configuration, and collects all validation problems.</summary>
 internal sealed class AlertSettingsReader(SettingsReader all)
 {
-    // Slack splits a text near 4,000 characters, even inside a code block. Teams documents 28 KB, but counts more than the request has.
+    // Slack splits a message near 4,000 characters, even inside a code block. Teams documents a 28 KB limit, but counts more than the request's size.
     private const int SlackSize = 4000, TeamsSize = 20_000, LeastSize = 1000;
 
     private static readonly TimeSpan Week = TimeSpan.FromDays(7);
@@ -29,7 +29,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     private static readonly Expected MaxSize =
         new($"a size of at least {LeastSize} bytes, or 0 for no limit", "20kB", text => SizeOf(text) is 0 or >= LeastSize);
 
-    // Each of these types has a channel of its own name, for whoever needs no more than one.
+    // Each of these types has a shorthand channel named after it, for setups that need only one.
     internal static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
 
     private static readonly Expected Types = Expected.OneOf([.. Plain, "http"]);
@@ -54,7 +54,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     private readonly Dictionary<string, SmtpSettings> mailServers = [];
     private TimeSpan repeat;
 
-    /// <summary><c>dcron.alerts.smtp</c>, once a channel has needed it. Channels share the instance, by which OAuth tokens are cached.</summary>
+    /// <summary>The <c>dcron.alerts.smtp</c> settings, read on first use. Channels share the instance, because OAuth tokens are cached by it.</summary>
     public SmtpSettings? DefaultSmtp { get; set; }
 
     private int PerHour => root.Number("per-hour", 1, 1_000_000, 60);
@@ -125,7 +125,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         if (name != type || root.Under("channels").Keys().Contains(name)) keys.Close();
     }
 
-    // Without its address there is a problem, and the node does not start.
+    // A missing URL is reported as a problem, so the node does not start with a null one.
     private static HttpTarget ReadTarget(string type, SettingsReader keys) => new()
     {
         Url = keys.Url("url")!,
@@ -186,7 +186,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         return server;
     }
 
-    /// <param name="shared">Has the settings that belong to the node.</param>
+    /// <param name="shared">The default SMTP section, which has the node-wide settings.</param>
     private static SmtpSettings ReadSmtp(SettingsReader keys, SettingsReader shared, string section)
     {
         if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown)
