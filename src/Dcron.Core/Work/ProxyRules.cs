@@ -33,8 +33,10 @@ public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
         return host.Equals(domain, StringComparison.OrdinalIgnoreCase) || host.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase);
     }
 
-    private static IPNetwork? NetworkOf(string entry) =>
-        IPNetwork.TryParse(entry, out var network) ? network
-        : IPAddress.TryParse(entry, out var address) ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
-        : null;
+    private static IPNetwork? NetworkOf(string entry)
+    {
+        if (IPNetwork.TryParse(entry, out var network)) return network;
+        if (!IPAddress.TryParse(entry, out var address)) return null;
+        return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
+    }
 }

@@ -30,9 +30,14 @@ internal static partial class YamlScalar
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 
     /// <summary>Whether the unquoted text would be read as something else, by this parser or by a YAML 1.1 parser.</summary>
-    public static bool NeedsQuotes(string text) =>
-        text is "" or "~" or "<<" or "=" || text.ToLowerInvariant() is "null" or "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n"
-        || Marked().IsMatch(text) || Octal().IsMatch(text) || Hexadecimal().IsMatch(text) || Fraction().IsMatch(text) || NotFinite().IsMatch(text) || Older().IsMatch(text);
+    public static bool NeedsQuotes(string text)
+    {
+        if (text is "" or "~" or "<<" or "=") return true;
+        if (text.ToLowerInvariant() is "null" or "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n") return true;
+        if (Marked().IsMatch(text)) return true;
+        var isNumber = Octal().IsMatch(text) || Hexadecimal().IsMatch(text) || Fraction().IsMatch(text) || NotFinite().IsMatch(text);
+        return isNumber || Older().IsMatch(text);
+    }
 
     private static void WritePlain(Utf8JsonWriter json, ScalarEvent scalar, string text)
     {

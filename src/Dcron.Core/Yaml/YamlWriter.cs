@@ -77,14 +77,24 @@ public static class YamlWriter
         }
     }
 
-    private static void WriteText(Emitter yaml, string text, bool isKey) =>
-        WriteScalar(yaml, text, !isKey && IsBlock(text) ? ScalarStyle.Literal : YamlScalar.NeedsQuotes(text) || text.Any(char.IsControl) ? ScalarStyle.DoubleQuoted : ScalarStyle.Plain);
+    private static void WriteText(Emitter yaml, string text, bool isKey)
+    {
+        var style = ScalarStyle.Plain;
+        if (!isKey && IsBlock(text)) style = ScalarStyle.Literal;
+        else if (YamlScalar.NeedsQuotes(text) || text.Any(char.IsControl)) style = ScalarStyle.DoubleQuoted;
+        WriteScalar(yaml, text, style);
+    }
 
     private static void WriteScalar(Emitter yaml, string text, ScalarStyle style) =>
         yaml.Emit(new YamlDotNet.Core.Events.Scalar(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: true));
 
     // Text that would not survive a round trip as a literal block is quoted instead.
-    private static bool IsBlock(string text) =>
-        text.Contains('\n', StringComparison.Ordinal) && !char.IsWhiteSpace(text[0]) && !text.Contains(" \n", StringComparison.Ordinal) && !text.EndsWith(' ')
-        && !text.Any(c => (char.IsControl(c) && c != '\n') || c is '\u0085' or '\u2028' or '\u2029' or '\uFEFF' || char.IsSurrogate(c));
+    private static bool IsBlock(string text)
+    {
+        if (!text.Contains('\n', StringComparison.Ordinal) || char.IsWhiteSpace(text[0])) return false;
+        var hasTrailingSpace = text.Contains(" \n", StringComparison.Ordinal) || text.EndsWith(' ');
+        return !hasTrailingSpace && !text.Any(NeedsEscape);
+
+        static bool NeedsEscape(char c) => (char.IsControl(c) && c != '\n') || c is '\u0085' or '\u2028' or '\u2029' or '\uFEFF' || char.IsSurrogate(c);
+    }
 }

@@ -31,10 +31,12 @@ internal sealed class OwnCertificates(string folder, OwnCertificates.Source sour
 
     protected override NodeCredentials Prepare(ClusterTrust told) => Trust.Present with { Cluster = told };
 
-    private static ClusterTrust Known(string folder) =>
-        !File.Exists(Path.Combine(folder, ClusterFile)) ? new ClusterTrust(ClusterId, 0, "", [])
-        : ReadCluster(folder) is { Id: ClusterId } known ? known
-        : throw new TrustException($"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere");
+    private static ClusterTrust Known(string folder)
+    {
+        if (!File.Exists(Path.Combine(folder, ClusterFile))) return new ClusterTrust(ClusterId, 0, "", []);
+        if (ReadCluster(folder) is { Id: ClusterId } known) return known;
+        throw new TrustException($"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere");
+    }
 
     /// <param name="Host">The host name by which other nodes reach this one.</param>
     internal sealed record Source(CertificateFiles Files, string Authorities, ImmutableSortedDictionary<string, ImmutableArray<string>> Roles, string Host)

@@ -32,8 +32,10 @@ internal static class AccessSettingsReader
         };
     }
 
-    private static IPNetwork? NetworkOf(string text) =>
-        IPNetwork.TryParse(text, out var network) ? network
-        : IPAddress.TryParse(text, out var address) ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
-        : null;
+    private static IPNetwork? NetworkOf(string text)
+    {
+        if (IPNetwork.TryParse(text, out var network)) return network;
+        if (!IPAddress.TryParse(text, out var address)) return null;
+        return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
+    }
 }

@@ -39,10 +39,12 @@ internal static class AgreedKeys
     }
 
     // A SQLite file is local to its node, so another scheduler node would take over without the jobs.
-    private static string StoreOf(SettingsReader keys) =>
-        keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal) ? "etcd"
-        : keys.Text("akka.persistence.journal.sql.provider-name").StartsWith("SQLite", StringComparison.Ordinal) ? $"SQLite of {keys.Text("dcron.node.name")}"
-        : "PostgreSQL";
+    private static string StoreOf(SettingsReader keys)
+    {
+        if (keys.Text("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal)) return "etcd";
+        var isSqlite = keys.Text("akka.persistence.journal.sql.provider-name").StartsWith("SQLite", StringComparison.Ordinal);
+        return isSqlite ? $"SQLite of {keys.Text("dcron.node.name")}" : "PostgreSQL";
+    }
 
     private static string LabelsOf(SettingsReader keys) =>
         Joined(keys.Entries(Labels).Select(limit => $"{limit.Name}:{keys.Number(limit.Value.Path)}").Order(StringComparer.Ordinal));

@@ -126,16 +126,21 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     }
 
     // A missing URL is reported as a problem, so the node does not start with a null one.
-    private static HttpTarget ReadTarget(string type, SettingsReader keys) => new()
+    private static HttpTarget ReadTarget(string type, SettingsReader keys)
     {
-        Url = keys.Url("url")!,
-        Headers = keys.Parsed("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
-        Secret = keys.Text("secret"),
-        Method = type == "http" ? HttpMethod.Parse(keys.Checked("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
-        Body = type == "http" ? keys.Parsed("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
-        MaxSize = SizeOf(keys.Checked("max-size", MaxSize, $"{type switch { "slack" => SlackSize, "teams" => TeamsSize, _ => 0 }}")) ?? 0,
-        ReturnsErrorCodes = type == "slack",
-    };
+        var isCustom = type == "http";
+        var defaultMaxSize = type switch { "slack" => SlackSize, "teams" => TeamsSize, _ => 0 };
+        return new HttpTarget
+        {
+            Url = keys.Url("url")!,
+            Headers = keys.Parsed("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
+            Secret = keys.Text("secret"),
+            Method = isCustom ? HttpMethod.Parse(keys.Checked("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
+            Body = isCustom ? keys.Parsed("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
+            MaxSize = SizeOf(keys.Checked("max-size", MaxSize, $"{defaultMaxSize}")) ?? 0,
+            ReturnsErrorCodes = type == "slack",
+        };
+    }
 
     private void ReadLetter(string name, SettingsReader keys)
     {
