@@ -3,17 +3,17 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>The layers that are always there, below whatever a person writes.</summary>
+/// <summary>The built-in configuration layers, below the user's settings.</summary>
 internal static class ConfigLayers
 {
     public const string DataDirKey = "dcron.data-dir";
 
     private static readonly Lazy<Settings> Below = new(() => new Settings(References().Concat(Base())));
 
-    /// <summary>Both layers in one.</summary>
+    /// <summary><see cref="References"/> and <see cref="Base"/>, merged.</summary>
     public static IEnumerable<Setting> Defaults => Below.Value.All;
 
-    /// <summary>What these files set, in order. Each can refer to the defaults, to <paramref name="earlier"/> and to the files before it.</summary>
+    /// <summary>Loads the files in order. Each can refer to the defaults, to <paramref name="earlier"/> and to the files before it.</summary>
     /// <exception cref="ConfigException">A file is missing or invalid.</exception>
     public static List<Setting> Load(IEnumerable<string> files, IEnumerable<Setting>? earlier = null)
     {
@@ -27,12 +27,12 @@ internal static class ConfigLayers
         return read;
     }
 
-    /// <summary>Those of the settings that say something else.</summary>
+    /// <summary>The settings that differ from the defaults.</summary>
     public static IEnumerable<Setting> BeyondDefaults(Settings settings) =>
         settings.All.Where(setting => !setting.IsEmptySection && Below.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon());
 
-    /// <summary>The absolute path that the last of these names, or the default.</summary>
-    /// <exception cref="ConfigException">That is no path.</exception>
+    /// <summary>The absolute path of the data directory, from the last setting that names it or else the default.</summary>
+    /// <exception cref="ConfigException">The value is not a valid path.</exception>
     public static string DataDirOf(IEnumerable<Setting> given) => Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
     {
         { Text: { Length: > 0 } path } when Expected.FilePath.Accepts(path) => Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path)),
@@ -46,6 +46,6 @@ internal static class ConfigLayers
         .. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.reference.conf"),
     ];
 
-    /// <summary>How a Dcron node sets Akka up: hocon/dcron.conf, a copy of which is embedded, so that a file that forgets to include it is still safe.</summary>
+    /// <summary>Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not include it is still safe.</summary>
     public static IReadOnlyList<Setting> Base() => HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
 }

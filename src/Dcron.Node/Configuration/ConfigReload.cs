@@ -10,7 +10,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Which settings a running node can take from a configuration that it has read again. Pure.</summary>
+/// <summary>Decides which settings a running node can apply from a reloaded configuration.</summary>
 internal static class ConfigReload
 {
     public const string Limits = "dcron.limits";
@@ -69,7 +69,7 @@ internal static class ConfigReload
         };
     }
 
-    /// <summary><paramref name="read"/>, for a process that has started its log and its crontabs on a <see cref="FallbackConfig"/>.</summary>
+    /// <summary>Adapts <paramref name="read"/> for a process that has already started its log and its crontabs with a <see cref="FallbackConfig"/>.</summary>
     /// <exception cref="ConfigException">The process cannot continue as that node.</exception>
     public static NodeConfig Resume(NodeConfig fallback, NodeConfig read)
     {
@@ -86,7 +86,7 @@ internal static class ConfigReload
     public static ImmutableSortedDictionary<string, string> AgreedOf(NodeConfig config) =>
         NodeRoles.SettingsOf(config.Hocon.GetStringList(TrustSettings.RolesKey));
 
-    // Connectors are loaded at the start, so their tag must not follow what is installed now.
+    // Connectors are loaded only at startup, so their tag must not change on a reload.
     private static ImmutableSortedDictionary<string, string> TagsOf(NodeConfig running, NodeConfig read)
     {
         var tags = read.Tags.Remove(ConnectorTag.Name);
@@ -94,7 +94,7 @@ internal static class ConfigReload
         return tags.SequenceEqual(running.Tags) ? running.Tags : tags;
     }
 
-    // A fallback would merge sections, and so keep the keys that were removed.
+    // A HOCON fallback would merge sections, and so keep the keys that were removed.
     private static HoconValue Replace(HoconValue section, ReadOnlySpan<string> path, HoconValue value)
     {
         if (path.IsEmpty) return value;

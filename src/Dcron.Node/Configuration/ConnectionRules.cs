@@ -3,12 +3,12 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Which nodes can be linked, and which take links, by their own settings.</summary>
+/// <summary>Decides from a node's settings whether it can be a linked executor or accept links.</summary>
 internal static class ConnectionRules
 {
     public const string Key = "dcron.node.connection";
 
-    /// <summary>Without certificates of Dcron's, Akka's transport stays where somebody has set it up: it may be what protects the node.</summary>
+    /// <summary>Whether Dcron's own transport may be used. Without Dcron certificates, a customized Akka transport is kept, because it may be what secures the node.</summary>
     public static bool FitsRemoting(Settings settings) => TrustSettings.IsOn(settings) || !settings.All.Any(setting => setting.Path switch
     {
         $"{NodeAddress.Remoting}.enable-ssl" => setting.Text is not ("off" or "false" or "no"),
@@ -17,7 +17,7 @@ internal static class ConnectionRules
         _ => false,
     });
 
-    /// <summary>Why the node has to be a member, as a clause; null: it has not.</summary>
+    /// <summary>Why the node must be a cluster member, as a clause, or null if it can be linked.</summary>
     public static string? WhyMember(Settings settings)
     {
         var keys = new SettingsReader(settings);

@@ -5,10 +5,10 @@ using Dcron.Runners.Connectors;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Tries the folder of the connectors, so that a wrong one is told at the start and not by a job at night.</summary>
+/// <summary>Validates the connectors directory, so that an error is reported at startup rather than by a failing job.</summary>
 internal static class ConnectorKeys
 {
-    /// <summary>The tags of an executor, with that of the connectors if it has them.</summary>
+    /// <summary>Adds the connectors tag to an executor's tags if the connectors are installed.</summary>
     public static ImmutableSortedDictionary<string, string> Tagged(ImmutableSortedDictionary<string, string> tags, SettingsReader keys)
     {
         try

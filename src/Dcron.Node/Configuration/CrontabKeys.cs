@@ -25,7 +25,7 @@ internal static class CrontabKeys
             System = [.. keys.Each(SystemKey, Expected.FilePath).Select(FullPath).OfType<string>().Distinct()],
             Spool = PathAt(SpoolKey),
             File = PathAt(FileKey),
-            // Detection as the default would start files that an existing node has always ignored.
+            // Defaulting to auto-detection would run files that an existing node has always ignored.
             Flavor = flavor ?? CronFlavor.Debian,
             SuggestedFlavor = flavor is null && SystemCron.Detect().Flavor is var own && own != CronFlavor.Debian ? own : null,
             Group = keys.Text(Section + ".group"),
@@ -74,7 +74,7 @@ internal static class CrontabKeys
         return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? SystemCron.Detect().Flavor;
     }
 
-    // Another user could have created it first.
+    // Check the owner and permissions, because another user could have created the directory first.
     private static bool TryCreatePrivate(string folder)
     {
         try

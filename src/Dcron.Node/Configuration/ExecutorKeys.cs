@@ -6,7 +6,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Finds what is wrong in the rules of an executor. An entry that can fit nothing would forbid, or with <c>!</c> allow, what nobody meant.</summary>
+/// <summary>Validates an executor's policy settings. An entry that matches nothing would unintentionally forbid work, or allow it if negated with <c>!</c>.</summary>
 internal static class ExecutorKeys
 {
     public const string SecretsSection = "dcron.executor.secrets";
@@ -39,7 +39,7 @@ internal static class ExecutorKeys
         [Limits + "cgroup"] = new("auto, off or an absolute path", "auto", text => text is "auto" or "off" || text.StartsWith('/')),
     };
 
-    /// <param name="settings">Each is of its type by now.</param>
+    /// <param name="settings">The settings, whose types have already been validated.</param>
     public static IEnumerable<Problem> Check(Settings settings) => settings.Under("dcron.executor").SelectMany(Check);
 
     private static IEnumerable<Problem> Check(Setting setting)

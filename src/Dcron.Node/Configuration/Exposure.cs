@@ -1,11 +1,11 @@
 namespace Dcron.Node.Configuration;
 
-/// <summary>What lets other users of the machine read or run more than they should.</summary>
+/// <summary>Finds configurations that let other users of the machine read or run more than they should.</summary>
 internal static class Exposure
 {
     private const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Each with its remedy.</summary>
+    /// <summary>Describes each problem with its remedy.</summary>
     public static IEnumerable<string> Of(NodeConfig config, bool isRoot)
     {
         if (OperatingSystem.IsWindows()) yield break;

@@ -8,17 +8,14 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Builds the settings on which a node runs its crontabs, and reports the error, while its configuration is invalid. They never run its cluster part.
-/// Each section comes from the current configuration if it is valid there, and otherwise from the <see cref="LastValidSettings"/>.
-/// </summary>
+/// <summary>Builds the settings with which a node runs its crontabs and reports the error while its configuration is invalid. The node never joins its cluster with them. Each section comes from the current configuration if it is valid there, and otherwise from the <see cref="LastValidSettings"/>.</summary>
 internal sealed class FallbackConfig
 {
     public const string ConnectorsKey = "dcron.executor.connectors";
 
     private const string Origin = "fallback", Tls = "dcron.http.tls", Trust = "dcron.trust";
 
-    // What runs, and with which restrictions. Older values could run what the operator has just removed or forbidden.
+    // These decide what runs and with which restrictions, so they never fall back. Older values could run what the operator has just removed or forbidden.
     private static readonly string[] Own = ["dcron.crontabs", "dcron.executor", ConfigLayers.DataDirKey, TrustSettings.RolesKey];
 
     private static readonly string[] Replaceable =
@@ -27,10 +24,10 @@ internal sealed class FallbackConfig
         "dcron.http.port", "dcron.http.public-url", "dcron.auth.mode", NodePorts.ProbeHostKey, NodePorts.ProbePortKey, $"{NodeAddress.Remoting}.port",
     ];
 
-    // The executor derives from these which key files and credential variables it keeps from jobs.
+    // The executor derives from these sections which key files and credential variables it hides from jobs.
     private static readonly string[] Credentials = [Trust, Tls, "dcron.postgresql", "dcron.history", "akka.persistence"];
 
-    // A problem with one of these is about the files that it names.
+    // A problem with one of these keys concerns the files that it names, not its value.
     private static readonly string[] FileKeys = [$"{Tls}.certificate", TrustSettings.ClusterKey, TrustSettings.CertificateKey, ConnectorsKey];
 
     private readonly List<string> invalid;
@@ -55,7 +52,7 @@ internal sealed class FallbackConfig
         bool IsOfTheseFiles(string folder) => LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.FingerprintOf(files, folder);
     }
 
-    /// <summary>Null: the node has not watched crontabs before, watches none now, or the error may concern its crontabs.</summary>
+    /// <summary>Returns null if the node has not watched crontabs before, watches none now, or the error may concern its crontabs.</summary>
     public static NodeConfig? For(
         ConfigException error, IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null) =>
         Try(() => new FallbackConfig(error, files, NodeConfig.OverlaysOf(options, environment)).Build(host));
@@ -68,7 +65,7 @@ internal sealed class FallbackConfig
         var name = all.Find(TrustSettings.NameKey)?.Text is { Length: > 0 } known && !Concerns("node") ? known : saved?.Name;
         if (Read(name, host) is not { Crontabs.WatchesAny: true } config || !Directory.Exists(config.CrontabFolder)) return null;
 
-        // The operator may be asking for more protection than the last valid settings have, so the port then stays local and tells no details.
+        // The operator may have intended more protection than the last valid settings have, so the port then stays on loopback and reveals no details.
         var isInDoubt = !isParsed || Concerns("http", "auth", "trust", "security");
         var needsTls = AsksForTls(given) || (isInDoubt && AsksForTls(lastValid));
         var credentials = new Settings(lastValid.Concat(given).Where(setting => Credentials.Any(section => HoconPath.IsUnder(setting.Path, section))));
@@ -85,7 +82,7 @@ internal sealed class FallbackConfig
         };
     }
 
-    // A section that is still invalid steps down from the current settings to the last valid ones, and from those to the defaults.
+    // A section that is still invalid falls back from the current settings to the last valid ones, and then to the defaults.
     private NodeConfig? Read(string? name, HostIdentity? host)
     {
         List<Setting>[] sources = [given, lastValid, []];
@@ -107,7 +104,7 @@ internal sealed class FallbackConfig
         }
     }
 
-    // Also by a misspelled section, such as dcron.exector, and without the leading dcron.
+    // Also matches a misspelled section, such as dcron.exector, and one without the leading "dcron".
     private bool Concerns(params string[] sections) => invalid.Exists(key => HoconPath.Split(key).Take(2).Any(word => NearestWord.Of(word, sections) != null));
 
     private static (TrustFiles? Trust, CertificateFiles? Https) Certificates(Settings all)

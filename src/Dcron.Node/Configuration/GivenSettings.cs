@@ -2,11 +2,11 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>What people have set for a node, in the order in which it counts.</summary>
+/// <summary>Collects the user's settings for a node, in ascending order of precedence.</summary>
 internal static class GivenSettings
 {
-    /// <summary>The files, then node.conf of the data folder where that is not among them, then the overlays.</summary>
-    // A node that was moved by init or join must not come up open because its service still names the old files.
+    /// <summary>Loads the files, then the data directory's node.conf unless it is among them, then the overlays.</summary>
+    // A node secured by init or join must not start unauthenticated because its service still names the old files.
     public static List<Setting> Of(IReadOnlyCollection<string> files, List<Setting> overlays, List<string> warnings)
     {
         var named = ConfigLayers.Load(files);

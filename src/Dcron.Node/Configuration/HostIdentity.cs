@@ -4,11 +4,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// The machine after which a node without <c>dcron.node.name</c> is named. The data directory keeps its first host name, because pauses and
-/// the state of crontab lines belong to the node's name. A copy of that directory on another machine does not inherit the name.
-/// </summary>
-/// <param name="MachineId">Empty on a system without one. Null in a container, whose name follows its host: replicas may share a volume.</param>
+/// <summary>The machine after which a node without <c>dcron.node.name</c> is named. The data directory keeps the first host name, because pauses and crontab state are tied to the node's name. A copy of that directory on another machine does not inherit the name.</summary>
+/// <param name="MachineId">Empty on a system without a machine ID. Null in a container, which always uses its current host name, because replicas may share a volume.</param>
 internal sealed record HostIdentity(string HostName, string? MachineId)
 {
     public static HostIdentity Current => field ??= new(Environment.MachineName, IsContainer() ? null : Hash(LinesOf("/etc/machine-id")));
@@ -28,7 +25,7 @@ internal sealed record HostIdentity(string HostName, string? MachineId)
 
     private string? KeptIn(string dataDir) => LinesOf(FileIn(dataDir)) is [{ Length: > 0 } name, var machine] && machine == MachineId ? name : null;
 
-    // A container that is used like a virtual machine starts the node further from its process 1.
+    // Check the parent PID too: a container that is used like a virtual machine does not start the node as, or directly under, PID 1.
     private static bool IsContainer() => Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null
         || ((File.Exists("/.dockerenv") || File.Exists("/run/.containerenv")) && LinesOf("/proc/self/status").Any(line => line is "PPid:\t0" or "PPid:\t1"));
 

@@ -5,12 +5,10 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// The keys there are: those of the reference.conf files. An empty section there is open, as <c>dcron.node.tags</c> is: it takes any key.
-/// </summary>
+/// <summary>The valid configuration keys, from the reference.conf files. An empty section there, such as <c>dcron.node.tags</c>, accepts any key.</summary>
 internal sealed class KnownKeys
 {
-    // What a default alone does not say. A key that only has to be on or off, a duration, a whole number or a list is not listed.
+    // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.
     private static readonly Dictionary<string, Expected> Stricter = new(StringComparer.Ordinal)
     {
         ["dcron.http.port"] = Expected.Port,
@@ -57,10 +55,10 @@ internal sealed class KnownKeys
         openSections = [.. this.reference.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path)];
     }
 
-    /// <summary>Of dcron.*.</summary>
+    /// <summary>The keys under dcron.</summary>
     public static KnownKeys OfDcron(IEnumerable<Setting> references) => new(references);
 
-    /// <summary>Of akka.*, as the Akka assemblies have it inside them.</summary>
+    /// <summary>The keys under akka, from the resources embedded in the Akka assemblies.</summary>
     public static KnownKeys OfAkka() => new(AkkaReferences());
 
     public bool Knows(string path) => this.reference.Find(path) is { IsEmptySection: false } || IsOpen(path);
@@ -68,7 +66,7 @@ internal sealed class KnownKeys
     public Expected? Expects(string path) =>
         Stricter.GetValueOrDefault(path) ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
 
-    /// <summary>The problem with this setting; null: none.</summary>
+    /// <summary>Returns the setting's problem, or null if it is valid.</summary>
     public Problem? Check(Setting setting)
     {
         if (!Knows(setting.Path)) return Unknown(setting);
@@ -78,10 +76,10 @@ internal sealed class KnownKeys
         return setting.Invalid(expected.What, expected.Example);
     }
 
-    /// <summary>The known key that looks most like this one, or several joined by "or"; null: none looks like it.</summary>
+    /// <summary>The most similar known key, or several joined by "or". Null if none is similar.</summary>
     public string? Nearest(string path)
     {
-        // A key that only lacks one section takes more edits than an unrelated key beside it, so it is looked for first.
+        // Look for a missing section first, because it has a larger edit distance than an unrelated sibling key.
         var (typed, paths) = (HoconPath.Split(path), this.reference.All.Select(s => s.Path));
         var longer = paths.Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
         return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Of(path, paths);
@@ -100,7 +98,7 @@ internal sealed class KnownKeys
 
     private static IEnumerable<Setting> AkkaReferences()
     {
-        // Named types, so that the assemblies are loaded even when nothing has used them yet.
+        // Refer to types, so that the assemblies are loaded even if nothing has used them yet.
         Assembly[] assemblies =
         [
             typeof(Akka.Actor.ActorSystem).Assembly, typeof(Akka.Remote.IRemoteActorRefProvider).Assembly, typeof(Akka.Cluster.Cluster).Assembly,

@@ -7,14 +7,11 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>The configuration files of a node, as <c>--config</c> named them, and what they set.</summary>
+/// <summary>A node's configuration files, as named by <c>--config</c>, and their settings.</summary>
 internal sealed record ConfigFiles(IReadOnlyCollection<string> Names, ImmutableArray<Setting> Settings);
 
-/// <summary>
-/// What the files of a node with crontabs set when they were last valid. The environment and <c>--set</c> are not stored, and of all secrets
-/// only those of the notification channels, which have to report the invalid configuration.
-/// </summary>
-/// <param name="Name">Of the node.</param>
+/// <summary>The last valid file settings of a node with crontabs. The environment and <c>--set</c> are not stored. The only secrets stored are those of the notification channels, which must report the invalid configuration.</summary>
+/// <param name="Name">The node's name.</param>
 /// <param name="Fingerprint">See <see cref="FingerprintOf"/>.</param>
 internal sealed record LastValidSettings(string Name, string Fingerprint, ImmutableArray<Setting> Settings)
 {
@@ -22,10 +19,10 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
 
     private static readonly string[] Guarded = ["crontabs", "executor", "include"];
 
-    // Executors keep jobs from naming this directory as their output file.
+    // Executors prevent jobs from using this directory for output files.
     public static string FileIn(string dataDir) => Path.Combine(dataDir, "keys", "last-valid.conf");
 
-    /// <summary>Null: there are none, or they are damaged.</summary>
+    /// <summary>Returns null if the file is missing or damaged.</summary>
     public static LastValidSettings? Read(string dataDir)
     {
         if (!File.Exists(FileIn(dataDir))) return null;
@@ -64,10 +61,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
         PrivateFile.Write(path, text);
     }
 
-    /// <summary>
-    /// Covers the names of the files, and their text about what runs and with which restrictions. It needs no parser, so it shows whether an edit
-    /// that broke the syntax has also changed that text.
-    /// </summary>
+    /// <summary>A hash of the file names and of the lines that decide what runs and with which restrictions. It needs no parser, so it shows whether an edit that broke the syntax also changed those lines.</summary>
     public static string FingerprintOf(IEnumerable<string> files, string dataDir)
     {
         var text = files.Select(Path.GetFullPath).Append(NodeFile.In(dataDir)).SelectMany(path => GuardedLines(path).Prepend(path));

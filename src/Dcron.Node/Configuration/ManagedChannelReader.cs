@@ -48,7 +48,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
         return read;
     }
 
-    // Files may contain these, because released nodes start with them.
+    // Checked only for managed channels. Configuration files may contain these mistakes, because earlier releases accept them.
     private static IEnumerable<Problem> Mistakes(AlertChannel channel, HttpTarget? target)
     {
         foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExceptLabels) })
@@ -70,7 +70,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
         return ChannelField.Find(key)?.Name ?? path;
     }
 
-    // Whoever may use the API must not reach more through a channel than through an HTTP job.
+    // An API user must not reach more hosts through a channel than through an HTTP job.
     private void CheckAllowed(string field, Uri url, List<Problem> problems)
     {
         var policy = new ExecutionPolicy(new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } }, []);

@@ -9,7 +9,7 @@ internal static class ManagedEtcdReader
 {
     private const string Derived = "derived";
 
-    /// <summary>Reads the section, and sets what follows from it for the plugin. Null: this node runs no etcd.</summary>
+    /// <summary>Reads the section, and derives the etcd plugin's settings from it. Returns null if this node runs no etcd.</summary>
     public static ManagedEtcdSettings? Read(SettingsReader keys, string dataDir)
     {
         var settings = keys.Settings;

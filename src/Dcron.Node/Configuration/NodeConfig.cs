@@ -20,34 +20,34 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Everything a node is told, read and checked. What the actor system is told is in <see cref="Hocon"/>, whole.</summary>
+/// <summary>A node's complete, validated configuration. The actor system's configuration is in <see cref="Hocon"/>.</summary>
 internal sealed record NodeConfig
 {
     private static readonly Lazy<KnownKeys> DcronKeys = new(() => KnownKeys.OfDcron(ConfigLayers.References()));
     private static readonly Lazy<KnownKeys> AkkaKeys = new(KnownKeys.OfAkka);
 
-    /// <summary>Unique in the cluster. Travels as the cluster role <c>name:NAME</c>.</summary>
+    /// <summary>Unique in the cluster. Advertised as the cluster role <c>name:NAME</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Travel as cluster roles <c>tag:key=value</c>.</summary>
+    /// <summary>Advertised as cluster roles <c>tag:key=value</c>.</summary>
     public required ImmutableSortedDictionary<string, string> Tags { get; init; }
 
-    /// <summary>Of <c>scheduler</c>, <c>executor</c>, <c>api</c>; name and tags are not among them.</summary>
+    /// <summary>Any of <c>scheduler</c>, <c>executor</c> and <c>api</c>, without the encoded name and tags.</summary>
     public required ImmutableArray<string> Roles { get; init; }
 
-    /// <summary>No seed nodes are named, and the node is to be a cluster of its own.</summary>
+    /// <summary>Whether the node has no seed nodes and forms a single-node cluster.</summary>
     public required bool StandsAlone { get; init; }
 
-    /// <summary>A list in the store says which scheduler nodes belong to the cluster, and this node is one of those that keep it.</summary>
+    /// <summary>Whether this node helps to maintain the membership table in the store.</summary>
     public required bool KeepsList { get; init; }
 
-    /// <summary>Where other nodes of the cluster may be, each as host:port.</summary>
+    /// <summary>The seed nodes, each as host:port.</summary>
     public required ImmutableArray<string> Seeds { get; init; }
 
-    /// <summary>It asks Kubernetes where the scheduler nodes are.</summary>
+    /// <summary>Whether the node discovers the scheduler nodes through Kubernetes.</summary>
     public required bool FindsSeeds { get; init; }
 
-    /// <summary>Does so, once the process has started it.</summary>
+    /// <summary>The Kubernetes discovery. Null until the process has started it.</summary>
     public SeedFinder? SeedFinder { get; init; }
 
     /// <inheritdoc cref="DcronSettings.ShimProgram"/>
@@ -56,16 +56,16 @@ internal sealed record NodeConfig
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
     public string? ReloadProblem { get; init; }
 
-    /// <summary>It is a <see cref="FallbackConfig"/>, with which the node must not join its cluster.</summary>
+    /// <summary>Whether this is a <see cref="FallbackConfig"/>, with which the node must not join its cluster.</summary>
     public bool IsFallback { get; init; }
 
-    /// <summary>The operator asks for TLS, but no certificate is usable, so the HTTP port stays closed. Only in a fallback.</summary>
+    /// <summary>TLS is configured but no certificate is usable, so the HTTP port stays closed. Only set in a fallback configuration.</summary>
     public bool LacksCertificate { get; init; }
 
-    /// <summary>Null: it was not loaded from files.</summary>
+    /// <summary>Null if the configuration was not loaded from files.</summary>
     public ConfigFiles? Files { get; init; }
 
-    /// <summary>Null: the name is configured, or comes from the node's certificate.</summary>
+    /// <summary>The machine that the node's name is derived from. Null if the name is configured or comes from the node's certificate.</summary>
     public required HostIdentity? NamedAfter { get; init; }
 
     public string CrontabFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
@@ -79,7 +79,7 @@ internal sealed record NodeConfig
         IsOnlyScheduler = Has(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
     };
 
-    /// <summary>Null: nothing is exported by OTLP.</summary>
+    /// <summary>Null if OTLP export is disabled.</summary>
     public TelemetrySettings? Telemetry { get; init; }
 
     public ExecutionTraces? Traces => Telemetry is { Traces: not null } ? new(Hocon.GetString("dcron.cluster.name"), Telemetry.SampleRatio) : null;
@@ -91,10 +91,10 @@ internal sealed record NodeConfig
 
     public required IPEndPoint Http { get; init; }
 
-    /// <summary>Where browsers reach the node behind a proxy; null: there is none.</summary>
+    /// <summary>The URL at which browsers reach the node behind a proxy, or null.</summary>
     public required Uri? PublicUrl { get; init; }
 
-    /// <summary>Origins whose pages may call Dkron's API; <c>*</c> among them: pages of any.</summary>
+    /// <summary>The CORS origins that may call the Dkron API. <c>*</c> allows any origin.</summary>
     public required ImmutableArray<string> HttpOrigins { get; init; }
 
     public required AccessSettings Access { get; init; }
@@ -105,15 +105,15 @@ internal sealed record NodeConfig
 
     public required AlertSettings Alerts { get; init; }
 
-    /// <summary>Other addresses than loopback are accepted, in binding and in what HTTP requests are addressed to.</summary>
+    /// <summary>Whether non-loopback addresses are allowed, both for binding and as the host of HTTP requests.</summary>
     public required bool AllowInsecure { get; init; }
 
-    /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
+    /// <summary>The node's certificate and trusted CAs. Null in a cluster without certificates.</summary>
     public NodeTrust? Trust => TrustFiles?.Trust;
 
     public required TrustFiles? TrustFiles { get; init; }
 
-    /// <summary>The certificate for HTTPS; null: the node's own, if it has one.</summary>
+    /// <summary>The certificate for HTTPS. If null, the node uses its own, if it has one.</summary>
     public required CertificateFiles? HttpsFiles { get; init; }
 
     public bool ServesHttps => Trust is not null || HttpsFiles is not null;
@@ -124,16 +124,16 @@ internal sealed record NodeConfig
     public required string RemotingHost { get; init; }
     public required int RemotingPort { get; init; }
 
-    /// <summary>Null: journal and snapshots are in etcd.</summary>
+    /// <summary>Null if the journal and snapshots are in etcd.</summary>
     public required SqlStore? Journal { get; init; }
 
-    /// <summary>Null: the history is in etcd.</summary>
+    /// <summary>Null if the history is in etcd.</summary>
     public required SqlStore? History { get; init; }
 
-    /// <summary>Null: nothing is in etcd.</summary>
+    /// <summary>Null if etcd is not used.</summary>
     public required EtcdStore? Etcd { get; init; }
 
-    /// <summary>An absolute path; null: none.</summary>
+    /// <summary>An absolute path, or null if none is configured.</summary>
     public required string? FirstStartCrontab { get; init; }
 
     /// <inheritdoc cref="DcronSettings.FirstStartLoaded"/>
@@ -144,20 +144,20 @@ internal sealed record NodeConfig
     public required string LogLevel { get; init; }
     public required string LogFormat { get; init; }
 
-    /// <summary>The effective configuration: ours and Akka's keys, derived ones filled in.</summary>
+    /// <summary>The effective configuration: the Dcron and Akka keys, including derived ones.</summary>
     public required Config Hocon { get; init; }
 
-    /// <summary><see cref="Hocon"/> as text that reads back, with secrets masked.</summary>
+    /// <summary><see cref="Hocon"/> as parsable text, with secrets masked.</summary>
     public required string Printed { get; init; }
 
-    /// <summary>What looks like a mistake and may be none.</summary>
+    /// <summary>Possible mistakes that do not prevent startup.</summary>
     public required ImmutableArray<string> Warnings { get; init; }
 
     /// <summary>Where other nodes reach this one, as host:port.</summary>
     public string RemotingAddress =>
         NodeAddress.Of(NodeAddress.HostOf(Given), Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort);
 
-    /// <summary>Empty without the role api.</summary>
+    /// <summary>Empty if the node does not have the api role.</summary>
     public string HttpsAddress => Has(NodeRoles.Api) ? NodeAddress.Of(NodeAddress.HostOf(Given), Http.Port) : "";
 
     public StorageOptions Storage => new(Name, DataDir, RemotingHost, Hocon)
@@ -177,13 +177,13 @@ internal sealed record NodeConfig
 
     public bool Has(string role) => Roles.Contains(role);
 
-    /// <summary>Takes over the connection settings that the storage layer has adjusted.</summary>
+    /// <summary>Adopts the connection settings that the storage layer has adjusted.</summary>
     public NodeConfig With(StorageOptions storage) => this with { Journal = storage.Journal, History = storage.History, Hocon = storage.Hocon };
 
-    /// <summary>Layers the sources, each over the ones before: reference.conf, hocon/dcron.conf, the files, the environment, the options.</summary>
-    /// <param name="files">As given by <c>--config</c>; none: node.conf of the data folder, else single.conf.</param>
+    /// <summary>Layers the sources in ascending precedence: reference.conf, hocon/dcron.conf, the files, the environment and the options.</summary>
+    /// <param name="files">The <c>--config</c> files. If empty, the data directory's node.conf is used, or else single.conf.</param>
     /// <param name="options">As given by <c>--set</c>, each <c>path=value</c>.</param>
-    /// <exception cref="ConfigException">With everything that is wrong.</exception>
+    /// <exception cref="ConfigException">Lists all problems.</exception>
     public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null)
     {
         var (warnings, overlays) = (new List<string>(), OverlaysOf(options, environment));
@@ -193,8 +193,8 @@ internal sealed record NodeConfig
         return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings], Files = new(files, [.. given[..^overlays.Count]]) };
     }
 
-    /// <summary>As <see cref="Load"/>, for a node that is starting: it gets a <see cref="FallbackConfig"/> if there is one.</summary>
-    /// <exception cref="ConfigException">With everything that is wrong.</exception>
+    /// <summary>Like <see cref="Load"/>, but a starting node gets a <see cref="FallbackConfig"/> if its configuration is invalid and one is available.</summary>
+    /// <exception cref="ConfigException">Lists all problems.</exception>
     public static NodeConfig LoadOrFallBack(IReadOnlyCollection<string> files, string[] options, IDictionary environment, HostIdentity? host = null)
     {
         try
@@ -208,7 +208,7 @@ internal sealed record NodeConfig
         }
     }
 
-    /// <summary>What the environment and <c>--set</c> say, in this order.</summary>
+    /// <summary>The settings from the environment, followed by those from <c>--set</c>.</summary>
     public static List<Setting> OverlaysOf(IEnumerable<string> options, IDictionary environment)
     {
         return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromOptions(options, Expects)];
@@ -216,9 +216,9 @@ internal sealed record NodeConfig
         static Expected? Expects(string path) => DcronKeys.Value.Expects(path) ?? AkkaKeys.Value.Expects(path);
     }
 
-    /// <param name="given">Over the defaults.</param>
-    /// <param name="isDraft">The node is about to get its certificate.</param>
-    /// <exception cref="ConfigException">With everything that is wrong.</exception>
+    /// <param name="given">The settings that override the defaults.</param>
+    /// <param name="isDraft">Whether the node is about to get its certificate.</param>
+    /// <exception cref="ConfigException">Lists all problems.</exception>
     public static NodeConfig Of(IEnumerable<Setting> given, bool isDraft, HostIdentity? host = null)
     {
         var settings = new Settings(ConfigLayers.Defaults.Concat(given));

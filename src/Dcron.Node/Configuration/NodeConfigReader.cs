@@ -12,7 +12,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Turns settings into a <see cref="NodeConfig"/>, gathering every problem before it gives up.</summary>
+/// <summary>Converts settings to a <see cref="NodeConfig"/>, and collects all problems before it throws.</summary>
 internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcron, KnownKeys akka, HostIdentity machine)
 {
     private const string Derived = "derived";
@@ -46,7 +46,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
 
     private SettingsReader Keys => field ??= new SettingsReader(settings, problems);
 
-    /// <param name="secured">The node has a certificate of its cluster.</param>
+    /// <param name="secured">Whether the node has a cluster certificate.</param>
     public NodeConfig Read(bool secured)
     {
         var given = new Settings(settings.All);
@@ -64,7 +64,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         var stores = new StoreSettings(Keys, dataDir, roles);
         var (journal, history) = (stores.Journal(), stores.History());
         var etcd = stores.Etcd();
-        // A file is its node's alone, and another strategy is somebody's wish.
+        // Use no membership table with SQLite, which is local to one node, or if the operator chose another split-brain strategy.
         var keepsMajority = Keys.Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
         var keepsList = roles.Contains(NodeRoles.Scheduler) && journal is null or { IsPostgreSql: true } && keepsMajority;
         var findsSeeds = !roles.Contains(NodeRoles.Scheduler) && Keys.Text(KubernetesPods.SelectorKey).Trim().Length > 0;
@@ -135,14 +135,14 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
                 problems.Add(setting.Unknown("; setting names start with dcron. or akka.") with { Example = dcron.Nearest("dcron." + setting.Path) });
             if (HoconPath.IsTooLong(setting.Path)) throw new ConfigException(setting.Origin, HoconPath.TooLong);
             if (setting.Show().Contains('\0')) throw new ConfigException([setting.Invalid("text without NUL characters")]);
-            // Each suggestion compares a key with all known ones.
+            // Limit the number of problems, because each suggestion compares a key with all known keys.
             if (problems.Count + warnings.Count <= MaxUnknown) continue;
             problems.Add(new Problem("", $"more than {MaxUnknown} settings are unknown or invalid, so the rest was not checked"));
             GiveUpOnProblems();
         }
     }
 
-    // A huge duration means "never". Dates and timers cannot represent it, so it becomes one that they can.
+    // A huge duration means "never". Dates and timers cannot represent it, so cap it.
     private void LimitDurations()
     {
         foreach (var setting in settings.Under("dcron").Where(setting => dcron.Expects(setting.Path) == Expected.Duration).ToList())
@@ -152,7 +152,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         }
     }
 
-    // Akka's reference files do not list every key that Akka reads, so an unknown one is a warning; a wrong value is a problem.
+    // Akka's reference files do not list every key that Akka reads, so an unknown key is only a warning. An invalid value is an error.
     private void CheckAkka(Setting setting)
     {
         if (setting.Path is RolesKey or NodeAddress.SeedsKey or SeedTimeoutKey or RemotingPortKey && akka.Check(setting) is { } problem) problems.Add(problem);
@@ -213,7 +213,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
 
     private bool IsAlone => Keys.IsOn("dcron.cluster.alone");
 
-    /// <param name="optional">The node finds the others through the store, or by Kubernetes.</param>
+    /// <param name="optional">Whether the node can find the others through the store or Kubernetes.</param>
     private ImmutableArray<string> Seeds(bool optional)
     {
         var seeds = Keys.Each(NodeAddress.SeedsKey, SeedAddress);
@@ -224,11 +224,11 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         return [.. seeds.Select(s => s[(s.IndexOf('@', StringComparison.Ordinal) + 1)..])];
     }
 
-    // The first seed waits this long before it forms a cluster; for all others it is only when they ask again.
+    // The first seed waits for the seed timeout before it forms a cluster. For other nodes, that timeout is only a retry interval.
     private bool IsFirstSeed => Keys.List(NodeAddress.SeedsKey) is [var first, ..]
         && first == $"akka.tcp://dcron@{Public("hostname", RemotingHostKey)}:{Public("port", RemotingPortKey)}";
 
-    // In a container a node is reached by another address than the one that it binds.
+    // In a container, a node's public address differs from the one that it binds.
     private string Public(string what, string boundKey) =>
         Keys.Text($"akka.remote.dot-netty.tcp.public-{what}") is { Length: > 0 } given and not "0" ? given : Keys.Text(boundKey);
 
@@ -285,7 +285,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         if (path is not null && !File.Exists(path)) Keys.Wrong("dcron.first-start.crontab", "an existing crontab file", "/etc/dcron/crontab");
     }
 
-    // Keys whose value follows from others. What Akka and the actors need is then found in one place.
+    // Sets the keys that are derived from others, so that Akka and the actors find everything in one configuration.
     private void Derive(string name, ImmutableSortedDictionary<string, string> tags, ImmutableArray<string> roles, string dataDir, bool keepsList)
     {
         var told = AgreedKeys.Of(Keys, roles).Add(NodeRoles.ProfilesKnown.Key, NodeRoles.ProfilesKnown.Value);
@@ -303,7 +303,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         if (!IsFirstSeed && Keys.Duration(SeedTimeoutKey) > AskSeedsAgainAfter) settings.Set(SeedTimeoutKey, $"{AskSeedsAgainAfter.TotalSeconds}s", Derived);
     }
 
-    // What only makes sense together; every value is of its type by now.
+    // Semantic checks, which run after every value's type has been validated.
     private void CheckTimes()
     {
         if (Keys.Duration("dcron.executor.warrant") < TimeSpan.FromSeconds(1))
@@ -316,12 +316,12 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
                 + $"({SlowTakeover.TotalSeconds:0}s): if the active scheduler fails, attempts that are not yet armed start late");
     }
 
-    // Every start uses these patterns, and the engine without backtracking would have to be compiled first.
+    // These patterns use a timeout instead of the non-backtracking engine, which would have to be compiled at every startup.
     private const int MatchTimeout = 60_000;
 
     private const long MaxOutput = 2 * 1024 * 1024;
 
-    /// <summary>How long the failure detector of dcron.conf may need until a dead scheduler is replaced.</summary>
+    /// <summary>The longest time that replacing a dead scheduler may take with the failure detector of dcron.conf.</summary>
     private static readonly TimeSpan SlowTakeover = TimeSpan.FromSeconds(12);
 
     private void GiveUpOnProblems()

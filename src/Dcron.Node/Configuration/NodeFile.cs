@@ -3,12 +3,12 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary><c>node.conf</c> in the data folder, which <c>init</c> and <c>join</c> write last: that it is there means that the node is set up.</summary>
+/// <summary>The <c>node.conf</c> file in the data directory. <c>init</c> and <c>join</c> write it last, so its presence means that the node is set up.</summary>
 internal static class NodeFile
 {
     public static string In(string dataDir) => Path.Combine(dataDir, "node.conf");
 
-    /// <summary>Null: there is none, or a person has written a file of that name.</summary>
+    /// <summary>Returns null if the file is missing, or was written by a user rather than by <c>init</c> or <c>join</c>.</summary>
     public static List<Setting>? Read(string dataDir, IEnumerable<Setting>? earlier = null) =>
         File.Exists(In(dataDir)) && ConfigLayers.Load([In(dataDir)], earlier) is var settings && settings.Exists(IsItsMark) ? settings : null;
 

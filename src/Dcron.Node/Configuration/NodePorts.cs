@@ -8,7 +8,7 @@ internal static class NodePorts
 {
     public const string ProbePortKey = "dcron.probes.port", ProbeHostKey = "dcron.probes.host";
 
-    /// <exception cref="StartException">With the key to change.</exception>
+    /// <exception cref="StartException">A port cannot be bound. The message names the key to change.</exception>
     public static void Check(NodeConfig config, bool holdsHttpPort = false)
     {
         if (config.Has(NodeRoles.Api) && !holdsHttpPort) PortCheck.Try(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");

@@ -3,17 +3,17 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>Hides what nobody should read in a log or a terminal: values of keys named after secrets, and passwords within connection strings and addresses.</summary>
+/// <summary>Masks secrets for logs and terminals: values of keys with secret names, and passwords in connection strings and URLs.</summary>
 internal static class Secrets
 {
     private const string Mask = SecretNames.Mask;
 
     public static Setting Hide(Setting setting)
     {
-        // These say where secrets are and who may use them.
+        // These settings only say where secrets are and who may use them.
         if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal)) return setting;
         var key = HoconPath.Split(setting.Path)[^1];
-        // Whoever takes a webhook knows its sender by what stands in any of them.
+        // Any webhook setting may contain the credential by which the receiver authenticates the sender.
         if (SecretNames.Includes(key) || key.Contains("webhook-", StringComparison.Ordinal)) return HideAll(setting);
         if (setting.Path == TelemetrySettings.HeadersKey) return HideAll(setting);
         // The URL of a Slack channel or a heartbeat is a credential, and a pager's key is in the body.

@@ -4,10 +4,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Reads typed values from one section of the settings, and collects their problems. A problem says where a value was written, and never
-/// quotes it: a credential can end up under any key.
-/// </summary>
+/// <summary>Reads typed values from one section of the settings, and collects their problems. A problem says where a value was set but never quotes it, because a credential can end up under any key.</summary>
 /// <param name="section">Empty for the root. Keys are paths below it.</param>
 internal sealed class SettingsReader(Settings settings, List<Problem> problems, string section = "")
 {
@@ -53,7 +50,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
         return Find(key)?.Text is { Length: > 0 } text ? text : otherwise;
     }
 
-    /// <summary>A single text counts as a list of one.</summary>
+    /// <summary>Reads a list. A single string counts as a list of one.</summary>
     public ImmutableArray<string> List(string key) => Find(key)?.List ?? (Find(key)?.Text is { Length: > 0 } text ? [text] : []);
 
     public string Checked(string key, Expected expected, string otherwise)
@@ -80,7 +77,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
 
     public long Bytes(string key) => Quantity.Bytes(Checked(key, Expected.ByteSize, "0B")) ?? 0;
 
-    /// <summary>An absolute path. Null: the key is empty or invalid.</summary>
+    /// <summary>An absolute path, or null if the key is empty or invalid.</summary>
     public string? FilePath(string key) => Checked(key, Expected.FilePath, "") is { Length: > 0 } path ? HoconFile.FullPath(path) : null;
 
     public Uri? Url(string key)
@@ -118,7 +115,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
 
     public void Complain(string key, string message, string? example = null) => problems.Add(new Problem(PathOf(key), message, example));
 
-    /// <summary>Refuses every key that was not asked for.</summary>
+    /// <summary>Reports every key in the section that has not been read as unknown.</summary>
     public void Close()
     {
         var own = settings.Under(section).Where(setting => !sections.Exists(inner => HoconPath.IsUnder(setting.Path, inner)));
