@@ -22,11 +22,11 @@ internal static class ConnectionRules
     {
         var keys = new SettingsReader(settings);
         var own = $"@{NodeAddress.Of(NodeAddress.HostOf(settings), 0)[..^1]}{keys.Text($"{NodeAddress.Remoting}.port")}";
-        return keys.List(TrustSettings.RolesKey) is not [NodeRoles.Executor] ? "it has a role other than executor"
-            : keys.List(NodeAddress.SeedsKey).Any(seed => seed.EndsWith(own, StringComparison.Ordinal)) ? "it is a seed node, which other nodes use to join"
-            : keys.IsSet("dcron.first-start.crontab") ? "it loads the jobs in dcron.first-start.crontab"
-            : !FitsRemoting(settings) ? "akka.remote configures Akka's own transport or TLS"
-            : null;
+        if (keys.List(TrustSettings.RolesKey) is not [NodeRoles.Executor]) return "it has a role other than executor";
+        var isSeed = keys.List(NodeAddress.SeedsKey).Any(seed => seed.EndsWith(own, StringComparison.Ordinal));
+        if (isSeed) return "it is a seed node, which other nodes use to join";
+        if (keys.IsSet("dcron.first-start.crontab")) return "it loads the jobs in dcron.first-start.crontab";
+        return FitsRemoting(settings) ? null : "akka.remote configures Akka's own transport or TLS";
     }
 
     public static void Check(SettingsReader keys)

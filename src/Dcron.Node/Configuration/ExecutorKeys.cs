@@ -71,12 +71,14 @@ internal static class ExecutorKeys
         return Values.TryGetValue(path, out var value) && !value.Accepts(setting.Show()) ? [setting.Invalid(value.What, value.Example)] : [];
     }
 
-    private static IEnumerable<Problem> CheckEntries(Setting setting, Expected expected) =>
-        setting.List is [_, ..] all && all.All(entry => entry.StartsWith('!'))
-            ? [setting.Invalid("at least one allow entry as well", "[\"*\", \"!NAME\"]")]
-            : from entry in (setting.List ?? []).Index()
-              where entry.Item != "*" && !expected.Accepts(entry.Item.StartsWith('!') ? entry.Item[1..] : entry.Item)
-              select setting.Invalid($"{expected.What} in entry {entry.Index + 1}", $"[{expected.Example}]");
+    private static IEnumerable<Problem> CheckEntries(Setting setting, Expected expected)
+    {
+        var hasOnlyDenials = setting.List is [_, ..] all && all.All(entry => entry.StartsWith('!'));
+        if (hasOnlyDenials) return [setting.Invalid("at least one allow entry as well", "[\"*\", \"!NAME\"]")];
+        return (setting.List ?? []).Index()
+            .Where(entry => entry.Item != "*" && !expected.Accepts(entry.Item.StartsWith('!') ? entry.Item[1..] : entry.Item))
+            .Select(entry => setting.Invalid($"{expected.What} in entry {entry.Index + 1}", $"[{expected.Example}]"));
+    }
 
     private static bool IsScheme(string scheme) =>
         scheme is "http" or "https" or "smtp" or "*" || ConnectorKind.All.Any(kind => kind.Schemes.Contains(scheme));

@@ -90,9 +90,12 @@ internal sealed class KnownKeys
 
     private static Expected OrAuto(Expected value) => value with { What = $"{value.What}, or auto", Accepts = text => text == "auto" || value.Accepts(text) };
 
-    private Problem Unknown(Setting setting) => reference.At(setting.Path).Any()
-        ? new Problem(setting.Path, $"is a section, not a value ({setting.Origin})")
-        : setting.Unknown(Nearest(setting.Path) is { } meant ? $"; did you mean {meant}?" : "");
+    private Problem Unknown(Setting setting)
+    {
+        if (reference.At(setting.Path).Any()) return new Problem(setting.Path, $"is a section, not a value ({setting.Origin})");
+        var hint = Nearest(setting.Path) is { } suggestion ? $"; did you mean {suggestion}?" : "";
+        return setting.Unknown(hint);
+    }
 
     private bool IsOpen(string path) => openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
 
