@@ -1,14 +1,11 @@
 namespace Dcron.Storage;
 
-/// <summary>
-/// A release that leaves something in the data folder which this one would misread, or replace as damaged, first writes a higher number into
-/// the file <c>format</c> there. A folder without that file is of format 1.
-/// </summary>
+/// <summary>Guards against running on a newer release's data directory. A release that writes incompatible data first raises the number in the <c>format</c> file. A directory without that file has format 1.</summary>
 public static class DataFolderFormat
 {
     private const int Known = 1;
 
-    /// <exception cref="StartException">It is of a newer release.</exception>
+    /// <exception cref="StartException">The directory was written by a newer release.</exception>
     public static void Check(string dataDir)
     {
         var path = Path.Combine(dataDir, "format");

@@ -6,7 +6,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>All streams and snapshots, whatever their ids: the same bytes under the same numbers, by the same writers.</summary>
+/// <summary>Copies all streams and snapshots, preserving their bytes, sequence numbers and writer ids.</summary>
 internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : ICopyPart
 {
     private const int Page = 200;
@@ -19,9 +19,9 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
     {
         foreach (var (id, first, deleted, _) in Streams())
         {
-            // To etcd's plugin a stream exists from its event 1 on. That one is deleted again below, as it was here.
+            // The etcd plugin requires a stream to start at event 1. This placeholder is deleted below, like the original.
             if (first > 1) await target.WriteAsync([new Persistent(new Stored("", []), 1, id, writerGuid: "copy")], cancel);
-            // Also the last deleted one, which keeps the stream's number where no other is left.
+            // Includes the last deleted event, which preserves the sequence number of an otherwise empty stream.
             foreach (var page in Events(id, after: 0).Chunk(Page)) await target.WriteAsync(page, cancel);
             if (deleted > 0) await target.DeleteAsync(id, deleted, cancel);
         }
@@ -64,7 +64,7 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
     private static bool AreSame(IPersistentRepresentation a, IPersistentRepresentation b) =>
         a.SequenceNr == b.SequenceNr && a.WriterGuid == (b.WriterGuid ?? "") && ((Stored)a.Payload).IsSameAs(b.Payload);
 
-    // The first three columns: serializer, manifest, bytes.
+    // Expects serializer, manifest and bytes as the first three columns.
     private static Stored Payload(SqliteDataReader row) => row.GetInt32(0) == DcronSerializer.Number
         ? new Stored(row.GetString(1), row.GetFieldValue<byte[]>(2))
         : throw new StoreUnavailableException(

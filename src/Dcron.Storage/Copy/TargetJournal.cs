@@ -13,13 +13,13 @@ using Npgsql;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>An event or a snapshot as it is stored. A copy never reads it, and so takes along also what this release does not know.</summary>
+/// <summary>A serialized event or snapshot. It is never deserialized, so a copy also preserves types that this release does not know.</summary>
 internal sealed record Stored(string Manifest, byte[] Bytes)
 {
     public bool IsSameAs(object? other) => other is Stored that && that.Manifest == Manifest && that.Bytes.AsSpan().SequenceEqual(Bytes);
 }
 
-/// <summary>Stands in for <see cref="DcronSerializer"/>.</summary>
+/// <summary>Replaces <see cref="DcronSerializer"/> during a copy, and passes the bytes through unchanged.</summary>
 internal sealed class StoredSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public override int Identifier => DcronSerializer.Number;
@@ -31,7 +31,7 @@ internal sealed class StoredSerializer(ExtendedActorSystem system) : SerializerW
     public override object FromBinary(byte[] bytes, string manifest) => new Stored(manifest, bytes);
 }
 
-/// <summary>Journal and snapshot store of a configuration, through the plugins that the node will read them with. One call at a time.</summary>
+/// <summary>Accesses the target journal and snapshot store through the plugins that the node will use. Supports one call at a time.</summary>
 internal sealed class TargetJournal : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -64,7 +64,7 @@ internal sealed class TargetJournal : IAsyncDisposable
         database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }
 
-    /// <param name="events">Of one stream.</param>
+    /// <param name="events">Events of a single stream.</param>
     public async Task WriteAsync(IReadOnlyList<IPersistentRepresentation> events, CancellationToken cancel)
     {
         journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], listener, 1), listener);
@@ -72,7 +72,7 @@ internal sealed class TargetJournal : IAsyncDisposable
             if (await NextAsync(cancel) is WriteMessageSuccess) written++;
         if (database is null) return;
 
-        // The SQL plugin signs all that it writes as its own. But by the writers a replay knows what an outdated one wrote, which counts for nothing.
+        // The SQL plugin overwrites the writer id. Restore it, because replay uses it to discard events from a stale writer.
         foreach (var ofOne in events.GroupBy(e => e.WriterGuid))
         {
             await using var sign = database.CreateCommand("UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)");

@@ -7,15 +7,12 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The audit in etcd: an entry at <c>audit/e/ID</c> of the key prefix, and its id at <c>audit/t/THING/ID</c>. In keys the bytes of an id are inverted,
-/// so that the newest comes first: to read backwards, etcd would load all of them.
-/// </summary>
+/// <summary>The audit log in etcd. Under the key prefix, an entry is at <c>audit/e/ID</c> and its index at <c>audit/t/RESOURCE/ID</c>. Id bytes are inverted so that the newest sorts first, because etcd loads a whole range to read it backwards.</summary>
 internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) : IAuditStore
 {
     private const string What = "Audit", Entries = "e/";
 
-    // etcd takes 128 operations in a transaction.
+    // etcd allows 128 operations per transaction.
     private const int AtOnce = 50;
 
     private readonly Lazy<EtcdConnection> connection = new(() => new EtcdConnection(settings, clock), LazyThreadSafetyMode.PublicationOnly);
@@ -76,7 +73,7 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
 
     private async Task<(List<string> Values, long Revision)> ValuesAsync(string folder, string? before, int limit, CancellationToken cancel)
     {
-        // Inverted, a NUL is the highest byte: it leads behind all that begins so.
+        // An inverted NUL is the highest byte, so it sorts after all keys with that prefix.
         var range = new RangeRequest { Key = Key(folder, before is null ? "" : before + '\0'), RangeEnd = Key(folder, "\0"), Limit = limit };
         var answer = await connection.Value.RangeAsync(What, range, cancel);
         return ([.. answer.Kvs.Select(found => found.Value.ToStringUtf8())], answer.Header.Revision);

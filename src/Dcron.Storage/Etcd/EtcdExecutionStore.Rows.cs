@@ -8,7 +8,7 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-// What it takes to join attempts that have keys of their own with packs.
+// The operations needed to merge individually stored attempts with packs.
 public sealed partial class EtcdExecutionStore
 {
     private const int JobsPerTransaction = 50;

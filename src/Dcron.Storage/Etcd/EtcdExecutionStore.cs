@@ -11,10 +11,7 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Safe for use by several nodes at once. A batch is
-/// several transactions: each attempt is written with its output or not at all, and a batch that failed half-way is repeated by its sender.
-/// </summary>
+/// <summary>The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Several nodes can use it concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats a partly failed batch.</summary>
 public sealed partial class EtcdExecutionStore : IRowStore
 {
     private const int AtOnce = 4;
@@ -36,7 +33,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
     private long packedWhenMeasured;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
-    /// <param name="maxBytes">The jobs with the most history lose some when all of it is larger; packs may take half of that.</param>
+    /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of it.</param>
     public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
     {
         (this.settings, sizeLimit, this.clock) = (settings, HistoryLimit.InEtcd(maxBytes), clock);
@@ -55,7 +52,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
 
     public HistoryEviction? LastEviction { get; private set; }
 
-    /// <exception cref="StoreUnavailableException">etcd does not serve, or a newer release has made the history; the message says what to do.</exception>
+    /// <exception cref="StoreUnavailableException">etcd is unavailable, or a newer release wrote the history. The message gives the remedy.</exception>
     public Task InitializeAsync(CancellationToken cancel) => ExplainedAsync(async () =>
     {
         var found = await schema.OpenAsync(cancel);
@@ -90,7 +87,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         return true;
     });
 
-    /// <exception cref="FormatException">The cursor is none.</exception>
+    /// <exception cref="FormatException">The cursor is invalid.</exception>
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
         try
@@ -104,7 +101,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         }
     }
 
-    /// <exception cref="FormatException">The cursor is none.</exception>
+    /// <exception cref="FormatException">The cursor is invalid.</exception>
     public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
     {
         var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
@@ -131,7 +128,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Takes over how far another store had trimmed; no more than fit into a transaction.</summary>
+    /// <summary>Imports another store's trim points. They must fit into one transaction.</summary>
     internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.MarkAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
     private async Task StayBelowAsync(CancellationToken cancel)

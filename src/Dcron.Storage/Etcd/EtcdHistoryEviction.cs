@@ -5,28 +5,28 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Keeps the attempts and skips in etcd within a size, by the plan of <see cref="HistoryShares"/>.</summary>
+/// <summary>Keeps the attempts and skips in etcd within a size limit, as planned by <see cref="HistoryShares"/>.</summary>
 internal sealed class EtcdHistoryEviction(
     EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryScan scan, EtcdHistoryTrimming trimming, HistoryLimit limit)
 {
     private const string What = "Trimming the history";
 
-    // An index entry has only the total size. Beyond this most of it is taken for output, until the record has been read.
+    // An index entry has only the total size. Until the record is read, a large entry is assumed to be a typical record plus output.
     private const int LargeEntry = 1_500, UsualRecord = 500;
 
-    // Three operations each, and a record may have 128 KiB: the transaction is also cut by size.
+    // Each row takes three operations and may be 128 KiB, so transactions are also limited by size.
     private const int RowsPerTransaction = 40, BytesPerTransaction = 1_000_000;
     private const int RowsPerStep = 2_000;
 
-    /// <summary>Does nothing up to <paramref name="most"/> bytes. Beyond that, it reduces the history to <paramref name="keep"/> bytes.</summary>
-    /// <returns>The jobs that lost something, the largest loss first.</returns>
+    /// <summary>Reduces the history to <paramref name="keep"/> bytes if it exceeds <paramref name="most"/> bytes.</summary>
+    /// <returns>The trimmed jobs, ordered by bytes removed, largest first.</returns>
     public async Task<IReadOnlyList<string>> EvictAsync(long most, long keep, CancellationToken cancel)
     {
         var jobs = await MeasureAsync(cancel);
         if (jobs.Sum(job => job.Bytes) <= most) return [];
         var before = jobs.ToDictionary(job => job.Name, job => job.Bytes, StringComparer.Ordinal);
 
-        // Again where removing output gained less than was estimated.
+        // Repeat if removing output freed less than estimated.
         while (jobs.Sum(job => job.Bytes) > keep)
         {
             var (doomed, withOutput) = (new List<ByteString>(), new List<(JobHistory Job, int Index)>());
@@ -61,7 +61,7 @@ internal sealed class EtcdHistoryEviction(
         return [.. jobs.Values];
     }
 
-    // A record that another node has replaced or deleted meanwhile is left to the next measurement.
+    // A record that another node has changed concurrently is left for the next measurement.
     private async Task RemoveOutputAsync((JobHistory Job, int Index)[] entries, CancellationToken cancel)
     {
         var (read, write) = (new TxnRequest(), new TxnRequest());
@@ -84,7 +84,7 @@ internal sealed class EtcdHistoryEviction(
         if (write.Success.Count > 0) await connection.TxnAsync(What, write, cancel);
     }
 
-    /// <returns>The size of the record that stays.</returns>
+    /// <returns>The size of the remaining record.</returns>
     private int AddRemoval(TxnRequest request, ByteString entry, Mvccpb.KeyValue record, long outputBytes)
     {
         var row = EtcdHistoryValues.Attempt(record.Value);

@@ -6,15 +6,10 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The keys of the history in etcd. An attempt is <c>a/PATH</c> with its output at <c>o/PATH/N</c>, where PATH is
-/// <c>job/due.suffix/node/number</c>; a skip is <c>s/job/through/after</c>, with <c>/suffix</c> where it has one; <c>n/TIME/...</c> has both, newest due time first;
-/// <c>t/job</c> is how far was trimmed. A pack is <c>d/shelf/TIME/id</c> with its head at <c>p/...</c>, newest due time first.
-/// Numbers have leading zeros, so that keys sort as they do.
-/// </summary>
+/// <summary>The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where PATH is <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> is the trim point. A pack is at <c>d/shelf/TIME/id</c> and its header at <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort numerically.</summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
-    // So that no instant is negative.
+    // Offset that makes all timestamps non-negative.
     private const long SecondsToEpoch = 62_135_596_800;
     private const long LongestDue = 999_999_999_999;
 
@@ -26,12 +21,12 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{Backwards(pack.Last)}/{pack.Id:x}");
 
-    /// <summary>The first head of a shelf of which nothing is due later.</summary>
+    /// <summary>The first pack header key of a shelf whose packs are due at or before this time.</summary>
     public ByteString PackHeadsFrom(int shelf, long due) => Key($"p/{shelf:D3}/{Backwards(Math.Max(due, Pack.Earliest))}");
 
     public string PathOfAttempt(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 
-    /// <summary>The execution in the path of an attempt.</summary>
+    /// <summary>Parses the execution id from an attempt's path.</summary>
     public static ExecutionId IdOf(string path)
     {
         var (job, due) = DueOf(isSkip: false, path);
@@ -41,7 +36,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public static string Path(AttemptRow row) =>
         string.Create(CultureInfo.InvariantCulture, $"{Execution(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}");
 
-    /// <summary>What the paths of the attempts of an execution begin with.</summary>
+    /// <summary>The common path prefix of an execution's attempts.</summary>
     public static string Execution(string job, long due, string suffix) => string.Create(CultureInfo.InvariantCulture, $"{job}/{Due(due)}.{suffix}/");
 
     public static string Path(SkipRow skip) =>
@@ -49,7 +44,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString Attempt(string path) => Key("a/" + path);
 
-    /// <summary>The first key of a job whose due time is not before.</summary>
+    /// <summary>The job's first attempt key at or after this due time.</summary>
     public ByteString AttemptsFrom(string job, long due) => Key($"a/{job}/{Due(due)}");
 
     public ByteString Attempts(string job) => Key($"a/{job}/");
@@ -68,34 +63,34 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString Trimmed(string job) => Key("t/" + job);
 
-    /// <summary>All attempts and skips of all jobs, newest due time first: etcd reads a range backwards only by reading all of it.</summary>
+    /// <summary>Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read it backwards.</summary>
     public ByteString Newest => field ??= Key("n/");
 
-    /// <summary>The first of <see cref="Newest"/> that is not due later.</summary>
+    /// <summary>The first index key at or before this due time.</summary>
     public ByteString NewestFrom(long due) => Key($"n/{Backwards(due)}");
 
-    /// <summary>The place of an attempt or a skip in <see cref="Newest"/>; a skip is due when it ends.</summary>
+    /// <summary>The index key of an attempt or a skip. A skip is indexed by its end time.</summary>
     public ByteString NewestOf(bool isSkip, string path) => Key($"n/{Backwards(DueOf(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
 
-    /// <summary>What a key of <see cref="Newest"/> stands for.</summary>
+    /// <summary>Returns the attempt or skip that an index key refers to.</summary>
     public (bool IsSkip, string Path) OfEntry(ByteString key)
     {
         var rest = key.ToStringUtf8()[(prefix.Length + "n/".Length)..].Split('/', 3);
         return (rest[1] == "s", rest[2]);
     }
 
-    /// <summary>The due time in Unix seconds, of a key of <see cref="Newest"/> without that prefix.</summary>
+    /// <summary>Parses the due time in Unix seconds from an index key without its prefix.</summary>
     public static long DueOfEntry(ReadOnlySpan<byte> rest) =>
         LongestDue - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture) - SecondsToEpoch;
 
-    /// <summary>The path of the attempt in a key of <see cref="Output"/>.</summary>
+    /// <summary>Returns the attempt's path from an <see cref="Output"/> key.</summary>
     public string OutputOf(ByteString key)
     {
         var text = key.ToStringUtf8()[(prefix.Length + "o/".Length)..];
         return text[..text.LastIndexOf('/')];
     }
 
-    /// <summary>Job and due time in Unix milliseconds, in a path of an attempt or of a skip.</summary>
+    /// <summary>Parses the job and the due time in Unix milliseconds from an attempt's or a skip's path.</summary>
     public static (string Job, long Due) DueOf(bool isSkip, string path)
     {
         var parts = path.Split('/');
@@ -103,14 +98,14 @@ internal sealed class EtcdHistoryKeys(string prefix)
         return (parts[0], isSkip ? number - (SecondsToEpoch * 1000) : (number - SecondsToEpoch) * 1000);
     }
 
-    /// <summary>The execution in a key of <see cref="Attempt"/>: all of it but node and number.</summary>
+    /// <summary>Returns an <see cref="Attempt"/> key without its node and attempt number.</summary>
     public static string ExecutionOf(ByteString key)
     {
         var text = key.ToStringUtf8();
         return text[..text.LastIndexOf('/', text.LastIndexOf('/') - 1)];
     }
 
-    /// <summary>The end of the range of all keys that begin with this one.</summary>
+    /// <summary>The exclusive end of the range of keys with this prefix.</summary>
     public static ByteString EndOf(ByteString start)
     {
         var end = start.ToByteArray();
@@ -118,7 +113,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
         return ByteString.CopyFrom(end);
     }
 
-    /// <summary>The first key behind this one.</summary>
+    /// <summary>The smallest key after this one.</summary>
     public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
     private static string Due(long seconds) => (seconds + SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);

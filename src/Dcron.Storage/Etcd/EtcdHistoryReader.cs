@@ -18,7 +18,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     private const string What = "Reading the history";
     public const int Rows = 500;
 
-    /// <summary>etcd looks at all keys of a range for each page of it: where values are small or left out, pages are large.</summary>
+    /// <summary>Page size for small or omitted values. It is large because etcd scans the whole range for each page.</summary>
     public const int SmallRows = 10_000;
 
     public async Task<Page<RecordedExecution>> ListAsync(JobId job, ExecutionCursor? cursor, int limit, CancellationToken cancel)
@@ -53,7 +53,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         return new RecordedRange([.. executions], [.. skips], (await TrimmedAsync([job.Value], cancel))[0] is { } mark ? DateTimeOffset.FromUnixTimeMilliseconds(mark.Through) : null);
     }
 
-    /// <summary>For each job: records of due times up to here have been deleted, in Unix milliseconds, and when that was written; null: none were.</summary>
+    /// <summary>Returns each job's trim point in Unix milliseconds with its etcd revision, or null if the job was never trimmed.</summary>
     public async Task<List<(long Through, long Revision)?>> TrimmedAsync(IEnumerable<string> jobs, CancellationToken cancel)
     {
         var request = new TxnRequest();
@@ -90,7 +90,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         return skips;
     }
 
-    /// <summary>The keys of a range with their values, fetched as they are read.</summary>
+    /// <summary>Enumerates a key range, fetching pages lazily.</summary>
     public async IAsyncEnumerable<KeyValue> KeysAsync(
         ByteString start, ByteString end, bool descending, [EnumeratorCancellation] CancellationToken cancel, int page = Rows, bool keysOnly = false)
     {
@@ -106,6 +106,6 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         }
     }
 
-    // Keys sort a node "n" behind "n-1", since '/' follows it there.
+    // Key order differs from node order: "n" sorts after "n-1" because '/' follows the name.
     internal static List<RecordedExecution> Group(IEnumerable<AttemptRow> rows) => AttemptRow.GroupUnsorted([.. rows]);
 }

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Short ways to put a transaction of etcd together.</summary>
+/// <summary>Helpers that build etcd transactions.</summary>
 internal static class EtcdHistoryRequest
 {
     public static void Put(this TxnRequest request, ByteString key, ByteString value) =>
@@ -17,13 +17,13 @@ internal static class EtcdHistoryRequest
     public static void Delete(this TxnRequest request, ByteString from, ByteString end) =>
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end } });
 
-    /// <summary>Nothing is done unless the key is as it was at this revision; 0: is not there.</summary>
+    /// <summary>Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not exist.</summary>
     public static void Unchanged(this TxnRequest request, ByteString key, long modRevision) => request.Compare.Add(new Compare
     {
         Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = modRevision,
     });
 
-    /// <summary>What is read instead where nothing is done.</summary>
+    /// <summary>Reads the key if the transaction's conditions fail.</summary>
     public static void ElseRead(this TxnRequest request, ByteString key) =>
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
 }

@@ -11,7 +11,7 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Reads all entries of <see cref="EtcdHistoryKeys.Newest"/> in a time range, for charts, summaries and the size of all jobs.</summary>
+/// <summary>Scans the index (<see cref="EtcdHistoryKeys.Newest"/>) over a time range, for charts, summaries and job sizes.</summary>
 internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const int PageSize = EtcdHistoryReader.SmallRows;
@@ -42,7 +42,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         var (from, step, prefix) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, keys.Newest.Length);
         var (except, exceptDue) = (asked.Except.ToHashSet(), asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet());
 
-        // The attempts of an execution are neighbours.
+        // An execution's attempts are adjacent in key order.
         var attempts = new List<KeyValue>();
         var length = 0;
         await foreach (var page in PagesAsync(from, chart.End.ToUnixTimeSeconds() - 1, cancel))
@@ -73,15 +73,14 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         }
     }
 
-    /// <summary>Of all due times, newest first.</summary>
+    /// <summary>Enumerates all index entries, newest first.</summary>
     public IAsyncEnumerable<KeyValue> EntriesAsync(CancellationToken cancel) =>
         PagesAsync(DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
 
     private IAsyncEnumerable<KeyValue> AllAsync(ByteString start, int page, CancellationToken cancel) =>
         reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel, page);
 
-    // For each page, etcd walks its index to the end of the requested range. Asking for the whole rest each time would take quadratic time,
-    // so a request covers only as many seconds as the page before it did. The next page is fetched while the caller reads this one.
+    // For each page, etcd walks its index to the end of the requested range, so requesting the whole remainder would take quadratic time. Each request therefore spans only as many seconds as the previous page did. The next page is prefetched.
     private async IAsyncEnumerable<IReadOnlyList<KeyValue>> PagesAsync(long from, long through, [EnumeratorCancellation] CancellationToken cancel)
     {
         if (from > through) yield break;
@@ -110,7 +109,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             connection.RangeAsync("Reading the history", new RangeRequest { Key = start, RangeEnd = keys.NewestFrom(Oldest() - 1), Limit = PageSize }, cancel);
     }
 
-    /// <summary>As <see cref="EtcdHistoryValues.Found"/>, without allocations. The key is <c>TIME/a/job/due.suffix/node/number</c>.</summary>
+    /// <summary>An allocation-free equivalent of <see cref="EtcdHistoryValues.Found"/>. The key is <c>TIME/a/job/due.suffix/node/number</c>.</summary>
     private readonly ref struct Entry
     {
         private const int Kind = 13, JobStart = 15, DueLength = 13;
@@ -132,10 +131,10 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
         public Outcome Outcome => (Outcome)Field(2)!.Value;
 
-        /// <summary>In milliseconds, as a chart counts it for an execution with one attempt.</summary>
+        /// <summary>Start delay in milliseconds, as charts compute it for a single-attempt execution.</summary>
         public long? Lateness => Field(3) == (long)Trigger.Backfill ? null : Field(4) - (Field(5) ?? Due * 1000);
 
-        /// <returns>False: it is the entry of a skip.</returns>
+        /// <returns>False if the entry is a skip.</returns>
         public static bool TryRead(KeyValue kv, int prefix, out Entry entry)
         {
             var key = kv.Key.Span[prefix..];
@@ -143,7 +142,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             return key[Kind] == 'a';
         }
 
-        /// <returns>The length of the part of the key that all attempts of its execution share; 0 for a skip.</returns>
+        /// <returns>The length of the key prefix that all attempts of the execution share, or 0 for a skip.</returns>
         public static int LengthOfExecution(ReadOnlySpan<byte> key, int prefix)
         {
             if (key[prefix + Kind] != 'a') return 0;

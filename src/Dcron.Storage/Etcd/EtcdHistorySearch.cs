@@ -9,19 +9,16 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Finds and counts executions across jobs in etcd, by entries that say of each attempt what that takes: the attempts themselves are read
-/// only of what was found. Within one job, where there are none, it reads the attempts.
-/// </summary>
+/// <summary>Searches and counts executions in etcd. A search across jobs uses the index and reads full attempts only for matches. A search within one job has no index and reads the attempts directly.</summary>
 internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryScan scan)
 {
     private const int MaxLookedAt = 100_000;
     private const int PerTransaction = 100;
 
-    /// <summary>Looking into an output takes a request, and counts as so many entries.</summary>
+    /// <summary>Searching an output costs a request, and counts as this many scanned entries.</summary>
     private const int OutputCost = 500;
 
-    /// <summary>As the keys of the entries sort.</summary>
+    /// <summary>The order of the index keys: newest first, then by job and suffix.</summary>
     public static readonly Comparer<ExecutionId> OrderOfAll = Comparer<ExecutionId>.Create((a, b) =>
         a.Due != b.Due ? b.Due.CompareTo(a.Due)
         : a.Job != b.Job ? string.CompareOrdinal(a.Job.Value + "/", b.Job.Value + "/") : string.CompareOrdinal(a.Suffix, b.Suffix));
@@ -63,7 +60,7 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
         return chart;
     }
 
-    // The attempts of an execution are neighbours.
+    // An execution's attempts are adjacent in key order.
     private async IAsyncEnumerable<RecordedExecution> NewestFirstAsync(
         JobId? job, ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -113,7 +110,7 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
                 request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.EndOf(start) } });
             var answer = await connection.TxnAsync("Reading the history", request, cancel);
 
-            // One that was trimmed meanwhile is not there any more.
+            // Skip executions that were trimmed concurrently.
             foreach (var kvs in answer.Responses.Select(r => r.ResponseRange.Kvs).Where(kvs => kvs.Count > 0))
                 whole.Add(EtcdHistoryReader.Group(kvs.Select(kv => EtcdHistoryValues.Attempt(kv.Value) with { Output = "" }))[0]);
         }

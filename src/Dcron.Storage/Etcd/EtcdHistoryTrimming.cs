@@ -8,7 +8,7 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Deletes old history from etcd in small steps, oldest first, and remembers per job how far, before it deletes.</summary>
+/// <summary>Deletes old history from etcd in small batches, oldest first. Each job's trim point is recorded before deleting.</summary>
 internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const string What = "Trimming the history";
@@ -18,13 +18,13 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     private const int AtOnce = 4;
     private const int MaxTurns = 10;
 
-    /// <summary>Deletes at most so many rows of each job, and returns the jobs that may have more to delete.</summary>
+    /// <summary>Deletes at most <paramref name="most"/> rows per job, and returns the jobs that may have more to delete.</summary>
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
     {
         var more = new List<JobId>();
 
-        // etcd copies its buffer of recent writes for each request that reads, so jobs share their requests.
+        // Batch the jobs, because etcd copies its buffer of recent writes for each read request.
         foreach (var some in jobs.Chunk(JobsPerTransaction))
         {
             var doomed = new List<TrimCandidate>();
@@ -41,8 +41,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return more;
     }
 
-    /// <summary>Deletes each of these executions and the older ones of its job.</summary>
-    /// <returns>The jobs that have more of them.</returns>
+    /// <summary>Deletes each given execution and its job's older ones.</summary>
+    /// <returns>The jobs that may have more to delete.</returns>
     public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IEnumerable<ExecutionId> newest, int most, CancellationToken cancel)
     {
         var (doomed, more) = (new List<TrimCandidate>(), new List<JobId>());
@@ -58,8 +58,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return more;
     }
 
-    /// <summary>Deletes what was due and ended before, of any job.</summary>
-    /// <returns>How many rows were deleted.</returns>
+    /// <summary>Deletes rows of all jobs that were due and ended before this time.</summary>
+    /// <returns>The number of deleted rows.</returns>
     public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
         var doomed = new List<TrimCandidate>();
@@ -73,7 +73,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return doomed.Count;
     }
 
-    /// <summary>Deletes what these keys of <see cref="EtcdHistoryKeys.Newest"/> stand for.</summary>
+    /// <summary>Deletes the attempts and skips that these index keys refer to.</summary>
     public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) => DeleteAsync([.. entries.Select(entry => Of(entry))], cancel);
 
     private async Task<IEnumerable<Contents>> ContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
@@ -103,7 +103,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return doomed;
     }
 
-    // The newest that are to be kept are counted off; what comes before them goes.
+    // Selects the attempts of all but the newest executions that the policy keeps.
     private async Task<List<TrimCandidate>> ExcessAsync(Contents of, int keep, int most, CancellationToken cancel)
     {
         var attempts = of.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
@@ -181,7 +181,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         });
     }
 
-    // Only ever forwards, also when two nodes trim the same jobs.
+    // Trim points only move forward, even if two nodes trim the same jobs.
     public async Task MarkAsync((string Job, long Through)[] marks, CancellationToken cancel)
     {
         for (var turn = 0; turn < MaxTurns; turn++)
@@ -203,7 +203,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             $"Several nodes are trimming the etcd history of {marks[0].Job} and other jobs concurrently. Retrying in a minute.");
     }
 
-    /// <param name="FirstAttempts">The first page of the keys of its attempts.</param>
+    /// <param name="FirstAttempts">The first page of the job's attempt keys.</param>
     private sealed record Contents(string Job, RangeResponse FirstAttempts, bool HasSkips);
 
     private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString Entry);

@@ -7,19 +7,19 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>The values of the history in etcd: rows as JSON, to which fields are only ever added and none that is required, and output as it is.</summary>
+/// <summary>Encodes history values for etcd: rows as JSON and output as plain text. Only optional fields may be added to the JSON.</summary>
 internal static class EtcdHistoryValues
 {
-    /// <summary>Stays clear of what etcd takes in one request (1.5 MiB).</summary>
+    /// <summary>Well below etcd's request limit of 1.5 MiB.</summary>
     public const int ChunkSize = 512 * 1024;
 
-    // A short output is not worth keys of its own.
+    // Output up to this size is stored in the row instead of in separate keys.
     private const int Inline = 512;
 
-    /// <summary>The row, with a short output within it, and the pieces of a longer one, which have keys of their own.</summary>
+    /// <summary>Serializes the row with a short output inline. A longer output is returned as chunks for separate keys.</summary>
     public static (ByteString Value, List<ByteString> Chunks) Of(AttemptRow row)
     {
-        // What a person gave for one run may be longer than a value may be, and would keep all others from being written.
+        // A manual run's request may exceed the value size limit, which would block the whole batch.
         if (row.Request is { Length: > ChunkSize / 4 } request) row = row with { Request = StoredRequest.Shorten(request) };
         if (Encoding.UTF8.GetByteCount(row.Output) <= Inline) return (Json(row), []);
         return (Json(row with { Output = "" }), [.. Encoding.UTF8.GetBytes(row.Output).Chunk(ChunkSize).Select(c => UnsafeByteOperations.UnsafeWrap(c))]);
@@ -31,21 +31,21 @@ internal static class EtcdHistoryValues
 
     public static SkipRow Skip(ByteString value) => Row<SkipRow>(value);
 
-    /// <summary>What an entry of <see cref="EtcdHistoryKeys.Newest"/> says of an attempt: what it takes to find and to count it, and its size.</summary>
+    /// <summary>An attempt's index value: its size and the fields needed for searching and counting.</summary>
     public static ByteString Entry(AttemptRow row, int size) =>
         ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.Finished} {row.Outcome} {row.Trigger} {row.Started} {row.ToStart}"));
 
-    /// <summary>The same of a skip: only its size and when it was decided.</summary>
+    /// <summary>A skip's index value: its size and decision time.</summary>
     public static ByteString Entry(SkipRow row, int size) => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.At}"));
 
-    /// <summary>Bytes of what an entry stands for, and when that ended, in Unix milliseconds.</summary>
+    /// <summary>Returns an indexed record's size in bytes and its end time in Unix milliseconds.</summary>
     public static (long Size, long Ended) SizeOf(ByteString entry)
     {
         var parts = entry.ToStringUtf8().Split(' ');
         return (Number(parts[0]), Number(parts[1]));
     }
 
-    /// <summary>The attempt at that path, as far as its entry tells.</summary>
+    /// <summary>Builds a partial attempt from its path and index value.</summary>
     public static AttemptRow Found(string path, ByteString entry)
     {
         var (names, told) = (path.Split('/'), entry.ToStringUtf8().Split(' '));

@@ -6,26 +6,23 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Upserts attempts and skips, several in one transaction and several of those at once. A transaction says what it found before: when
-/// somebody wrote meanwhile, what is there is read, and what has the better evidence stays.
-/// </summary>
+/// <summary>Upserts attempts and skips in parallel batched transactions, with optimistic concurrency. On a conflict it reads the stored record and keeps the one with the stronger evidence.</summary>
 internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKeys keys)
 {
-    // etcd takes 128 in a transaction.
+    // etcd allows 128 operations per transaction.
     private const int MaxOperations = 126;
 
-    // What replaces another takes up to four operations.
+    // Replacing a record takes up to four operations.
     private const int ReplacedPerTransaction = MaxOperations / 4;
     private const int SkipsPerTransaction = MaxOperations / 2;
     private const int BytesPerTransaction = 1_000_000;
     private const int AtOnce = 4;
 
-    // Names, times and the schedule.
+    // Estimated bytes for a skip's names, times and schedule.
     private const long SkipSize = 250;
     private const int MaxTurns = 10;
 
-    /// <returns>Bytes written, roughly.</returns>
+    /// <returns>The approximate number of bytes written.</returns>
     public async Task<long> WriteAsync(IEnumerable<AttemptRow> attempts, IReadOnlyList<SkipRow> skips, CancellationToken cancel)
     {
         var pending = attempts.Select(Pending.Of).ToList();
@@ -36,7 +33,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         return pending.Sum(p => (long)p.Size) + skips.Sum(s => SkipSize + s.Reason.Length);
     }
 
-    // What a reader finds of an output before its record is there belongs to nothing yet; the record comes with the first chunk.
+    // These chunks are invisible to readers until the record is written, which happens together with the first chunk.
     private async Task FurtherChunksAsync(Pending pending, CancellationToken cancel)
     {
         for (var n = 1; n < pending.Chunks.Count; n++)
@@ -60,7 +57,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             "Recording attempts in the etcd history conflicted with other writers ten times in a row. The write will be retried.");
     }
 
-    /// <returns>What is to be tried again, since its key was not as expected: nothing, mostly.</returns>
+    /// <returns>The attempts to retry after a conflict. Usually empty.</returns>
     private async Task<List<Pending>> TryUpsertAsync(IReadOnlyList<Pending> pack, CancellationToken cancel)
     {
         var request = new TxnRequest();
@@ -81,7 +78,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         if (pending.Before is not null) request.Delete(keys.Output(path, pending.Chunks.Count), EtcdHistoryKeys.EndOf(keys.Outputs(path + "/")));
     }
 
-    // Of two that write the same skip the later wins.
+    // For skips, the last write wins.
     private Task UpsertAsync(SkipRow[] skips, CancellationToken cancel)
     {
         var request = new TxnRequest();
@@ -117,8 +114,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         if (pack.Count > 0) yield return pack;
     }
 
-    /// <param name="Before">What the key held when it was read; null: nothing, or not read yet.</param>
-    /// <param name="Revision">When that was written; 0: it is not there.</param>
+    /// <param name="Before">The stored row, or null if there is none or it has not been read.</param>
+    /// <param name="Revision">The stored row's revision, or 0 if there is none.</param>
     private sealed record Pending(AttemptRow Row, string Path, ByteString Value, IReadOnlyList<ByteString> Chunks, int Size, AttemptRow? Before, long Revision)
     {
         public static Pending Of(AttemptRow row)

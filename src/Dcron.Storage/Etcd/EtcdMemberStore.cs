@@ -7,10 +7,10 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>The list of scheduler nodes in etcd, under <c>cluster/</c> of the key prefix: one key for the list, and one for each node's sign of life.</summary>
+/// <summary>The membership table in etcd, under <c>cluster/</c> of the key prefix: one key for the table and one per node heartbeat.</summary>
 internal sealed class EtcdMemberStore : IMemberStore
 {
-    // A member that hears nobody must not hold up the look that is to find out who lives: the next one is asked in time.
+    // Short, so that an isolated etcd member cannot delay the liveness check and the next member is tried in time.
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
 
@@ -70,6 +70,6 @@ internal sealed class EtcdMemberStore : IMemberStore
 
     private ByteString Key(string name) => ByteString.CopyFromUtf8(settings.KeyPrefix + name);
 
-    /// <param name="Revision">At which the list of that number was written.</param>
+    /// <param name="Revision">The etcd revision at which that table version was written.</param>
     private sealed record Read(long Number, long Revision);
 }

@@ -10,7 +10,7 @@ using static Dcron.Storage.Etcd.EtcdExecutionStore;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Packs in etcd. Each has a small head beside its data, by which it is found and measured without being read.</summary>
+/// <summary>Packs in etcd. Each has a small separate header, so that it can be found and sized without reading its data.</summary>
 internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, HistoryLimit limit)
     : IPackStore
 {
@@ -21,7 +21,7 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
 
     public HistoryLimit? Limit => limit;
 
-    /// <summary>As they were measured last, and no more than they may be.</summary>
+    /// <summary>The last measured size of all packs, capped at their limit.</summary>
     public long Bytes { get; private set; }
 
     public async Task<long?> HorizonAsync(CancellationToken cancel) => (await ReadHorizonAsync(cancel)).Due;
@@ -51,13 +51,13 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
             foreach (var pack in page) request.Read(new RangeRequest { Key = keys.PackData(pack) });
             var answer = await ExplainedAsync(() => connection.TxnAsync(Reading, request, cancel));
 
-            // One that is gone meanwhile was folded or trimmed.
+            // A missing pack was folded or trimmed concurrently.
             foreach (var (pack, found) in page.Zip(answer.Responses))
                 if (found.ResponseRange.Kvs is [var kv]) yield return pack with { Data = kv.Value.Memory, Version = kv.ModRevision };
         }
     }
 
-    // Each transaction holds only if all old packs that it and the later ones touch are as they were read.
+    // Each transaction commits only if all old packs that it or a later one touches are unchanged.
     public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => ExplainedAsync(async () =>
     {
         var untouched = old.ToDictionary(pack => pack.Id);

@@ -6,7 +6,7 @@ using Google.Protobuf;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>The schema version of the history in etcd, which stands for the storage format of the whole store.</summary>
+/// <summary>The history's schema version in etcd, which also represents the storage format of the whole store.</summary>
 internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys)
 {
     private const string What = "Initializing the history";
@@ -18,7 +18,7 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
     public static StoreFormat? FormatOf(string version) =>
         Enum.GetValues<StoreFormat>().Cast<StoreFormat?>().FirstOrDefault(format => VersionOf(format!.Value) == version);
 
-    /// <summary>Reads before it creates: an etcd at its quota refuses any transaction that might write, yet its history can be read.</summary>
+    /// <summary>Reads before creating, because an etcd at its quota rejects any transaction that might write but still serves reads.</summary>
     public async Task<string> OpenAsync(CancellationToken cancel)
     {
         while (true)
@@ -37,7 +37,7 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
         return false;
     }
 
-    // An unknown version is that of a newer release, and must not be overwritten.
+    // An unknown version belongs to a newer release and must not be overwritten.
     private static StoreFormat AtLeast(string? version) => version is null ? StoreFormat.V1 : FormatOf(version) ?? StoreFormat.V3;
 
     private async Task<(string? Version, long Revision)> ReadAsync(CancellationToken cancel) =>
