@@ -20,8 +20,11 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
 
     /// <summary>The order of the index keys: newest first, then by job and suffix.</summary>
     public static readonly Comparer<ExecutionId> OrderOfAll = Comparer<ExecutionId>.Create((a, b) =>
-        a.Due != b.Due ? b.Due.CompareTo(a.Due)
-        : a.Job != b.Job ? string.CompareOrdinal(a.Job.Value + "/", b.Job.Value + "/") : string.CompareOrdinal(a.Suffix, b.Suffix));
+    {
+        if (a.Due != b.Due) return b.Due.CompareTo(a.Due);
+        if (a.Job != b.Job) return string.CompareOrdinal(a.Job.Value + "/", b.Job.Value + "/");
+        return string.CompareOrdinal(a.Suffix, b.Suffix);
+    });
 
     public async Task<Page<RecordedExecution>> FindAsync(
         ExecutionQuery query, Func<RecordedExecution, bool> matches, ExecutionId? behind, int limit, CancellationToken cancel)
