@@ -16,18 +16,18 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors;
 
-/// <summary>What a linked executor is besides its <see cref="DcronSettings"/>.</summary>
-/// <param name="Port">Which it holds while it lives.</param>
-/// <param name="Ready">Called whenever a scheduler has taken it on.</param>
-/// <param name="Follow">Takes who belongs to a cluster with certificates.</param>
+/// <summary>A linked executor's options in addition to its <see cref="DcronSettings"/>.</summary>
+/// <param name="Port">The liveness port, which the process keeps open until it exits.</param>
+/// <param name="Ready">Called whenever a scheduler connects.</param>
+/// <param name="Follow">Applies trust updates in a cluster with certificates.</param>
 public sealed record LinkedExecutor(
     ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action Ready,
     Action<ClusterTrust> Follow, NodeCrontabs? Crontabs = null);
 
-/// <summary>Starts the actors of a linked executor: in a system without remoting, gossip or a store.</summary>
+/// <summary>Starts the actors of a linked executor, in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
 {
-    /// <summary>A scheduler node that starts or ends hangs up once, too.</summary>
+    /// <summary>More than one, because a scheduler node that is starting or stopping also closes the connection once.</summary>
     private const int HangUpsThatTell = 3;
 
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(300);
@@ -45,13 +45,13 @@ public static class LinkHosting
                 var served = new Uplink(executor, peers, node.Ready, reason => _ = shutdown.Run(reason), node.Follow);
                 var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock), "uplink");
                 Draining.RegisterFarewell(system, executor, stoppedBy => uplink.Ask<Done>(new LinkShutdown(stoppedBy)));
-                // The way to the scheduler, for the reports of its certificate.
+                // Certificate reports reach the scheduler through the uplink.
                 registry.Register<SchedulerProxy>(uplink);
             });
 
-    /// <summary>Asks the seeds whether their cluster takes links, for as long as none can say.</summary>
-    /// <param name="waits">Hears why that is, now and then.</param>
-    /// <returns>Why not, as a clause; null: it does.</returns>
+    /// <summary>Asks the seed nodes whether their cluster accepts links, and retries until one gives a definite answer.</summary>
+    /// <param name="waits">Called periodically with the reason for the wait.</param>
+    /// <returns>The reason that links are not accepted, as a clause, or null if they are.</returns>
     public static async Task<string?> WhyNoLinkAsync(ClusterContact contact, Action<string> waits, TimeProvider clock, CancellationToken stop)
     {
         for (var (hangUps, said) = (0, clock.GetTimestamp()); ; await Task.Delay(AskAgainAfter, clock, stop))

@@ -5,13 +5,10 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>From the scheduler to the history of its own node: these jobs are to be trimmed, whether or not they have written.</summary>
+/// <summary>From the scheduler to its local history: trim these jobs even if they have no new records.</summary>
 internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) : INoSerializationVerificationNeeded;
 
-/// <summary>
-/// Which jobs' history to trim next: those that wrote since. A job's turn comes when it has written a tenth of what it keeps, or an hour
-/// after it wrote, so that a job due every second is not trimmed every minute for the sake of sixty rows. A short maximum age shortens that hour.
-/// </summary>
+/// <summary>Schedules history trimming for jobs with new records. A job is queued after writing a tenth of its retention count, or an hour after writing, so that a job due every second is not trimmed every minute. A short maximum age shortens the hour.</summary>
 internal sealed class TrimPlan
 {
     private static readonly TimeSpan AtLatest = TimeSpan.FromHours(1);
@@ -31,7 +28,7 @@ internal sealed class TrimPlan
         entry.Count(now);
     }
 
-    /// <summary>One that a parent wrote for a follower does not say what that keeps; it counts once another record has.</summary>
+    /// <summary>A skip that an upstream job wrote for its dependent has no retention policy, so it counts only once another record has supplied one.</summary>
     public void Wrote(SkipRecord skip, DateTimeOffset now)
     {
         if (!written.TryGetValue(skip.Job, out var entry))
@@ -44,7 +41,7 @@ internal sealed class TrimPlan
         entry.Count(now);
     }
 
-    /// <summary>Gives these jobs a turn in the next <see cref="Plan"/>.</summary>
+    /// <summary>Makes the next <see cref="Plan"/> queue these jobs.</summary>
     public void Review(IReadOnlyDictionary<JobId, HistoryPolicy> jobs)
     {
         foreach (var (job, keep) in jobs)
@@ -54,7 +51,7 @@ internal sealed class TrimPlan
         }
     }
 
-    /// <summary>Gives a turn to every job whose time has come, and forgets those that have been quiet for long.</summary>
+    /// <summary>Queues the jobs that are due for trimming, and forgets long-idle ones.</summary>
     /// <param name="rests">Which jobs have to wait for a later plan.</param>
     /// <param name="hasPacks">Orders jobs by bucket. Without packs, jobs that are due together are trimmed together, since their rows share pages.</param>
     public void Plan(DateTimeOffset now, Func<JobId, bool>? rests = null, bool hasPacks = false)
@@ -72,7 +69,7 @@ internal sealed class TrimPlan
         foreach (var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (written[job].Due, job))) Enqueue(job, written[job]);
     }
 
-    /// <summary>So many jobs. With packs also the rest of the last one's bucket, which is then read once for all of them.</summary>
+    /// <summary>Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is read only once.</summary>
     public Dictionary<JobId, HistoryPolicy> TakeStep(int jobs)
     {
         if (!isByBucket) return Take(jobs);
@@ -93,14 +90,14 @@ internal sealed class TrimPlan
         return taken;
     }
 
-    /// <summary>These were not finished: they have another turn, after the others.</summary>
+    /// <summary>Puts unfinished jobs at the back of the queue.</summary>
     public void Again(IEnumerable<JobId> jobs)
     {
         foreach (var job in jobs)
             if (written.TryGetValue(job, out var entry) && !entry.HasTurn) Enqueue(job, entry);
     }
 
-    /// <summary>Neither these nor those that wait now have a turn before the next <see cref="Plan"/>, and there they have one.</summary>
+    /// <summary>Defers these jobs and all queued ones to the next <see cref="Plan"/>.</summary>
     public void Postpone(IEnumerable<JobId> jobs)
     {
         foreach (var job in jobs.Concat(turns))
@@ -125,10 +122,10 @@ internal sealed class TrimPlan
     {
         public HistoryPolicy Keep { get; set; } = HistoryPolicy.Default;
 
-        /// <summary>Since the job was last trimmed.</summary>
+        /// <summary>The records written since the job was last trimmed.</summary>
         public int Rows { get; set; }
 
-        /// <summary>When the first of those was written.</summary>
+        /// <summary>When the first of those records was written.</summary>
         public DateTimeOffset Since { get; private set; }
 
         /// <summary>The due time of the latest attempt, in ticks.</summary>

@@ -5,15 +5,12 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Batches of senders that wait for the store, in order. What arrives while one write is in flight is taken by the next (group commit).
-/// Bounded: what does not fit is refused, and its sender repeats it later or asks another node.
-/// </summary>
+/// <summary>A bounded queue of batches for the store. Batches that arrive during a write share the next one (group commit). When it is full, it rejects batches, and their senders retry later or on another node.</summary>
 internal sealed class WriteQueue(long maxBytes)
 {
     private const int MaxRows = 4_000;
 
-    /// <summary>Packed ends included: a list of more would lie on the large object heap.</summary>
+    /// <summary>Includes packed results. A longer list would be on the large object heap.</summary>
     private const int MaxRecords = 10_000;
     private const long MaxWriteBytes = 8L * 1024 * 1024;
 
@@ -25,7 +22,7 @@ internal sealed class WriteQueue(long maxBytes)
 
     public bool IsEmpty => waiting.Count == 0;
 
-    /// <summary>False: there is no room. A batch that is here already is not taken twice.</summary>
+    /// <summary>Returns false if the queue is full. A duplicate batch is ignored.</summary>
     public bool Offer(IActorRef sender, long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
     {
         if (known.Contains((sender, number))) return true;
@@ -37,7 +34,7 @@ internal sealed class WriteQueue(long maxBytes)
         return true;
     }
 
-    /// <summary>The batches of the next write, at least one; they count until they are <see cref="Done"/>.</summary>
+    /// <summary>Dequeues the batches of the next write, at least one. They count towards the limit until <see cref="Done"/>.</summary>
     public List<Batch> Take()
     {
         var taken = new List<Batch>();
@@ -63,7 +60,7 @@ internal sealed class WriteQueue(long maxBytes)
         }
     }
 
-    /// <param name="Ack">What its sender is told once it is durable.</param>
+    /// <param name="Ack">The reply to send once the batch is durable.</param>
     internal sealed record Batch(IActorRef Sender, long Number, object Ack, IReadOnlyList<AttemptRecord> Attempts, IReadOnlyList<SkipRecord> Skips, long Bytes)
     {
         public int Rows { get; } = Attempts.Count(PackEntry.NeedsRow) + Skips.Count;

@@ -13,10 +13,7 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Links;
 
-/// <summary>
-/// Keeps the roll of linked executors; a child of the scheduler. Asks the hubs each second, lets <see cref="ExecutorRegistration"/> decide, and tells hubs and
-/// scheduler what is durable. One that starts anew counts every silence and every warrant from zero.
-/// </summary>
+/// <summary>Persists the executor registry, as a child of the scheduler. It polls the gateways every second, lets <see cref="ExecutorRegistration"/> decide, and sends persisted changes to the gateways and the scheduler. After a restart, all timeouts and lease periods count from zero.</summary>
 internal sealed class ExecutorRegistryActor : ClusterStateActor
 {
     private const int SnapshotEvery = 50;
@@ -85,7 +82,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         hubs[told.From] = Sender;
         if (told.Version == 0 && call.Roll.Version > 0 && toldWhole.Add(told.From)) Sender.Tell(new RegistryUpdate(told.From, Term, call.Roll.Whole()));
-        // One that gossip has dropped confirms for as long as it finds itself on the list.
+        // A node that gossip has dropped still confirms leases while it finds itself in the membership table.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.KnowsLinks(m.Roles)).Select(ProcessOf);
         call.Await(SchedulerNodes.Select(ProcessOf).Concat(Facts.Members?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
         call.Note(told);

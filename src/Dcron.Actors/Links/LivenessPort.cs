@@ -5,10 +5,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links;
 
-/// <summary>
-/// The port that a linked executor holds while it lives, so that a crash closes it. It reads nothing, and only shows whose it is: behind NAT or a
-/// firewall it may refuse all along, and then that proves nothing.
-/// </summary>
+/// <summary>A port that a linked executor keeps open, so that a closed port proves a crash. It reads nothing and only identifies its process. This allows verifying it first, because behind NAT or a firewall it may always refuse connections.</summary>
 internal sealed class LivenessPort : IDisposable
 {
     private static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(5);
@@ -25,7 +22,7 @@ internal sealed class LivenessPort : IDisposable
 
     public int Number => ((IPEndPoint)listener.LocalEndpoint).Port;
 
-    /// <summary>Whether that process answers there. Nothing is sent.</summary>
+    /// <summary>Whether the given process answers on that port. Nothing is sent.</summary>
     public static async Task<bool> IsOfAsync(Incarnation process, IPEndPoint port, TimeProvider clock)
     {
         using var patience = new CancellationTokenSource(AnswersWithin, clock);
@@ -45,7 +42,7 @@ internal sealed class LivenessPort : IDisposable
 
     public void Dispose() => listener.Dispose();
 
-    // Half of its number: who knows all of it could say that it was its predecessor.
+    // Reveals only half of the incarnation number. With all of it, a peer could claim this process as its predecessor.
     private static byte[] SignOf(Incarnation process)
     {
         var sign = new byte[sizeof(int)];

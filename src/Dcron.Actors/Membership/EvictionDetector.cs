@@ -10,14 +10,11 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Ends a node without the scheduler role that no longer belongs to the cluster, so that it can join again. It asks the scheduler nodes every
-/// second, and <see cref="EvictionRule"/> judges their answers.
-/// </summary>
-/// <param name="seeds">Where scheduler nodes may be besides those that gossip names, each as host:port.</param>
+/// <summary>Shuts down a non-scheduler node that has been removed from the cluster, so that it can rejoin. It polls the scheduler nodes every second, and <see cref="EvictionRule"/> evaluates their answers.</summary>
+/// <param name="seeds">Possible scheduler node addresses in addition to those in gossip, each as host:port.</param>
 internal sealed class EvictionDetector : UntypedActor
 {
-    /// <summary>So many times in a row it has to find itself outside.</summary>
+    /// <summary>The number of consecutive checks that must find the node evicted.</summary>
     public const int Patience = 3;
 
     private static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
@@ -70,10 +67,10 @@ internal sealed class EvictionDetector : UntypedActor
 
     private void OnRefused(Address by)
     {
-        // Whoever has taken it out answers none of its questions any more.
+        // A node that has quarantined this one no longer answers its requests.
         isRefused |= cluster.State.Members.Any(m => m.Address == by && m.HasRole(NodeRoles.Scheduler));
         if (IsMember) return;
-        // It was taken out before its welcome arrived: as this process it will never be a member.
+        // The node was downed before its welcome arrived, so this process can never become a member.
         log.Error("This node is shutting down: {0} considers it down because it was cut off while joining. Restart it to rejoin.", by);
         _ = NodeRemoval.ShutDownAsync(Context.System);
     }
@@ -88,7 +85,7 @@ internal sealed class EvictionDetector : UntypedActor
         answers.Clear();
         var isMember = IsMember;
         roundsOutside = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? roundsOutside + 1 : 0;
-        // Seeds may have to be looked for, which a node that is known can do without.
+        // Seed discovery can be expensive, so skip it while membership is confirmed.
         var others = verdict == EvictionVerdict.Member ? [] : seeds();
         if (roundsOutside == Patience)
         {

@@ -7,7 +7,7 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>What Akka's gossip says, in the words of the list's rules.</summary>
+/// <summary>Translates Akka's gossip into the input for the membership table's rules.</summary>
 internal sealed class GossipReader
 {
     private readonly Cluster cluster;
@@ -16,7 +16,7 @@ internal sealed class GossipReader
     private readonly UnreachableTracker silence;
     private readonly Dictionary<UniqueAddress, TimeSpan> metAt = [];
 
-    /// <param name="stableAfter">Silence that has lasted for so long counts.</param>
+    /// <param name="stableAfter">How long a member must be unreachable before that counts.</param>
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
         (this.cluster, this.stableAfter) = (cluster, stableAfter);
@@ -32,7 +32,7 @@ internal sealed class GossipReader
     {
         var members = cluster.State.Members;
         if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress)) return GossipView.None;
-        // Those who were there before this node have listened for longer.
+        // Members that were present before this node joined count as long-time observers.
         var metOthers = metAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
         foreach (var member in members) metAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
         var voters = ReachabilityTracker.Concerned(cluster).ConvertAll(m => ReachabilityTracker.Voter(m) with { Listens = Listens(m, now) });

@@ -6,13 +6,10 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Reads a little of the journal, once, on a node that may have to take over. The first use of a store starts its plugins, connects and compiles
-/// queries: up to two seconds on PostgreSQL, better spent while another node schedules. It is told each <see cref="MemberList"/>, and ends when done.
-/// </summary>
+/// <summary>Reads a few journal entries once on a standby scheduler node, to speed up failover. The first use of a store starts plugins, connects and compiles queries, which takes up to two seconds on PostgreSQL. It receives each <see cref="MemberList"/>, and stops when done.</summary>
 internal sealed class JournalWarmUp : UntypedActor
 {
-    /// <summary>For so long a new store is left to its founder: two that make the same tables at once get in each other's way.</summary>
+    /// <summary>How long a new store is left to the founding node, because concurrent schema creation would conflict.</summary>
     public static readonly TimeSpan AfterFounding = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider clock;
@@ -42,14 +39,14 @@ internal sealed class JournalWarmUp : UntypedActor
         timer.At(list.Founding is { } founding ? Instants.Earlier(founding.At, now) + AfterFounding : now);
     }
 
-    /// <summary>It never writes, so the partition whose entries it reads is not disturbed.</summary>
+    /// <summary>Never writes, so it does not disturb the partition whose entries it reads.</summary>
     private sealed class Reader : UntypedPersistentActor
     {
         private const int Entries = 50;
 
         public override string PersistenceId => "partition-0";
 
-        // Asks for a snapshot older than any: a real one may hold a hundred thousand jobs.
+        // Asks for a snapshot too old to exist, because a real one may hold 100,000 jobs.
         public override Recovery Recovery { get; } = new(new SnapshotSelectionCriteria(maxSequenceNr: 1), long.MaxValue, Entries);
 
         protected override void OnRecover(object message)

@@ -7,15 +7,14 @@ public sealed partial class PackedHistory
     private const int JobsPerTransaction = 20;
     private const int MaxSweeps = 5;
 
-    /// <summary>Where jobs keep next to nothing, the sweep of each bucket would write all of the log again: beyond this it is folded.</summary>
+    /// <summary>A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every bucket's sweep would rewrite the whole log.</summary>
     private const int MaxLogRewritten = 64 * 1024;
 
-    // Trimming one job means looking through its bucket, which then rests: so all of it takes a twentieth of a core at most. Below some 8 million
-    // packed ends the rest is over before the next minute's plan.
+    // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8 million packed results, the cooldown ends before the next minute's plan.
     private const int SweptBytesPerSecond = 20_000;
     private const int LongestRestSeconds = 3_600;
 
-    // When packs outgrow their room each job keeps so many of its old ends, and fewer only if that does not suffice.
+    // The old results that each job keeps when packs exceed the size limit. Each number is tried in turn until enough space is free.
     private static readonly int[] SparedRuns = [10, 1, 0];
 
     private readonly long[] restsUntil = new long[Shelves.Buckets];
@@ -38,7 +37,7 @@ public sealed partial class PackedHistory
             foreach (var some in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
                 more.UnionWith(await rows.TrimThroughAsync(some, most, cancel));
 
-            // Asking the rows job by job, mostly in vain, would cost more than all the rest.
+            // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than everything else.
             var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
             bool LosesSkips(SweptJob j) => skips.TryGetValue(j.Job, out var of) && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
             done.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !LosesSkips(j)).Select(j => j.Job));
@@ -71,7 +70,7 @@ public sealed partial class PackedHistory
 
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
-        // Else the log would be written again for each bucket.
+        // Fold first, or the log would be rewritten for each bucket.
         if (await packs.ReadAsync(Shelves.Log, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel)) await FoldAsync(cancel);
         for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
         {

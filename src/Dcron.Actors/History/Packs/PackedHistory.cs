@@ -2,32 +2,29 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// The whole history of a store: its rows, and its packs, into which plain ends go while there are many. It answers as if every end had a row. Nothing is
-/// looked up before it is packed, so an attempt may be in several packs and in a row: whoever reads takes the record that would have stayed.
-/// </summary>
+/// <summary>A store's history, as rows plus packs, which hold simple successful results under high load. Queries behave as if every result had a row. Packing does no lookup, so an attempt may be in several packs and a row. Readers then choose the record that an upsert would have kept.</summary>
 public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
 {
-    /// <summary>Seconds by which the horizon stays ahead of the ends while there are many: between one and two of these.</summary>
+    /// <summary>Under high load, the horizon stays between one and two of these margins ahead of the results.</summary>
     private const int Ahead = 60;
 
-    // A write costs as much as some hundred packed ends do: small ones keep a distance, and their senders gather meanwhile.
+    // One write costs as much as several hundred packed results, so small writes are throttled while their senders batch.
     private const int SmallWrite = 1_000;
     private static readonly TimeSpan Distance = TimeSpan.FromMilliseconds(100);
 
     private readonly IPackStore packs = rows.Packs;
     private readonly PackLog log = new(rows.Packs, clock);
 
-    /// <summary>Folding and sweeping would spoil each other's tries.</summary>
+    /// <summary>Serializes folds and sweeps, which would otherwise conflict and retry.</summary>
     private readonly SemaphoreSlim rearranging = new(1);
 
-    /// <summary>As it was when a write last looked; another node may have moved it on.</summary>
+    /// <summary>The horizon as last read. Another node may have advanced it.</summary>
     private long knownHorizon = long.MinValue;
     private long? lastAppend;
 
     public IRowStore Rows => rows;
 
-    /// <summary>Null: this one never moves the horizon.</summary>
+    /// <summary>If null, this instance never advances the horizon.</summary>
     public PackingRule? Rule { get; set; }
 
     public bool HasPacks => knownHorizon != long.MinValue;
@@ -36,7 +33,7 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
     {
         await rows.InitializeAsync(cancel);
 
-        // Read again after a failure, since the store may have come back from a backup.
+        // Read it again after a failure, because the store may have been restored from a backup.
         knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
     }
 
@@ -51,7 +48,7 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
             if (!hasEntry || !PackEntry.IsPlain(attempt)) forRows.Add(attempt);
         }
 
-        // Rows first: a tombstone says that there is one.
+        // Write rows first, because a tombstone implies that its row exists.
         if (forRows.Count + skips.Count > 0) await rows.WriteAsync(forRows, skips, cancel);
         if (forPacks.Count == 0) return;
         if (log.IsFull) await FoldAsync(cancel);

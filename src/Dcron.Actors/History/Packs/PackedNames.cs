@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Tells whether an entry is of a job that is asked for, and makes each name a string only once. Not thread-safe.</summary>
+/// <summary>Filters pack entries by job, and interns their job and node names. Not thread-safe.</summary>
 internal sealed class PackedNames
 {
     private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> numbers =
@@ -12,7 +12,7 @@ internal sealed class PackedNames
     private readonly bool[] buckets = new bool[Shelves.Buckets];
     private readonly bool takesAll;
 
-    /// <param name="jobs">Null: all.</param>
+    /// <param name="jobs">Null for all jobs.</param>
     public PackedNames(IEnumerable<JobId>? jobs)
     {
         takesAll = jobs is null;
@@ -28,7 +28,7 @@ internal sealed class PackedNames
 
     public IEnumerable<int> Buckets => Enumerable.Range(0, Shelves.Buckets).Where(bucket => buckets[bucket]);
 
-    /// <returns>The place of its job in <see cref="Jobs"/>; -1: that is not asked for.</returns>
+    /// <returns>The index of the entry's job in <see cref="Jobs"/>, or -1 if it is filtered out.</returns>
     public int JobOf(PackEntry entry)
     {
         if (!buckets[entry.Bucket]) return -1;

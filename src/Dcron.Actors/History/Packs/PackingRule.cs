@@ -7,9 +7,9 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>When ends are packed: while there are many. A few are better off in rows, where one job's are read without those of others.</summary>
-/// <param name="above">Plain ends a second.</param>
-/// <param name="allReadPacks">Whether no node would miss what is packed. Asked until the first pack is written: after that such a node does not start.</param>
+/// <summary>Enables packing only under high load. Otherwise rows are better, because one job's can be read without the others'.</summary>
+/// <param name="above">The threshold, in packable results per second.</param>
+/// <param name="allReadPacks">Whether all nodes can read packs. Checked only until the first pack is written, after which older nodes refuse to start.</param>
 public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimeProvider clock)
 {
     private const int WindowSeconds = 10;
@@ -18,7 +18,7 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     private long count;
     private Task<bool>? allRead;
 
-    /// <summary>For the history of a node of this cluster.</summary>
+    /// <summary>Creates the rule for a cluster member's history.</summary>
     public static PackingRule In(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) => new(
         above,
         async () => formats?.AllAdmit(StoreFormat.V2) != false && await AllReadPacksAsync([.. Cluster.Get(system).State.Members
@@ -39,7 +39,7 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
         }
     }
 
-    /// <summary>Counts the plain ends of a write. No write waits for the answers of other nodes.</summary>
+    /// <summary>Counts a write's packable results and decides whether to pack. It never waits for other nodes.</summary>
     internal bool Packs(int ends, bool hasPacks)
     {
         if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds) (windowStart, count, allRead) = (clock.GetTimestamp(), 0, null);

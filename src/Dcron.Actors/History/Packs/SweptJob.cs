@@ -5,7 +5,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>What stays: the newest so many executions, but no attempt that was due before one second and ended before one millisecond.</summary>
+/// <summary>Keeps the newest <c>Keep</c> executions, except attempts that were both due before <c>DueBefore</c> (Unix seconds) and finished before <c>EndedBefore</c> (Unix milliseconds).</summary>
 internal readonly record struct Retention(int Keep, long DueBefore, long EndedBefore)
 {
     public static Retention Of(HistoryPolicy policy, DateTimeOffset now) => policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
@@ -13,7 +13,7 @@ internal readonly record struct Retention(int Keep, long DueBefore, long EndedBe
         : new(policy.Keep, long.MinValue, long.MinValue);
 }
 
-/// <summary>Decides which entries of one job leave the packs. Most are only counted, as a bit each; those of which more has to be known are read.</summary>
+/// <summary>Decides which of a job's entries to remove from packs. Most are only counted, as one bit each, and an entry is decoded only if necessary.</summary>
 internal sealed class SweptJob(JobId job, Retention retention)
 {
     private readonly Dictionary<long, ulong> dueBits = [];
@@ -27,16 +27,16 @@ internal sealed class SweptJob(JobId job, Retention retention)
 
     public Retention Retention => retention;
 
-    /// <summary>The newest execution in rows that is one too many; null: none is.</summary>
+    /// <summary>The newest row execution beyond the retention count, or null.</summary>
     public ExecutionId? ExcessRow { get; private set; }
 
     /// <summary>Whether a row may be too old.</summary>
     public bool HasOldRow { get; private set; }
 
-    /// <summary>No later due time has to be read.</summary>
+    /// <summary>The last due time whose entries must be decoded.</summary>
     public long ReadThrough { get; private set; } = long.MinValue;
 
-    /// <summary>No later due time leaves.</summary>
+    /// <summary>The last due time whose entries may be removed.</summary>
     public long LeavesThrough => Math.Max(ReadThrough, excessThrough);
 
     /// <summary>The latest due time that is deleted from packs.</summary>
@@ -49,7 +49,7 @@ internal sealed class SweptJob(JobId job, Retention retention)
         if (entry.IsTombstone || entry.Due < retention.DueBefore) ReadThrough = Math.Max(ReadThrough, entry.Due);
     }
 
-    /// <summary>Counts off the newest executions of packs and rows together.</summary>
+    /// <summary>Applies the retention count to the executions in packs and rows together, newest first.</summary>
     public void CountOff(IEnumerable<ExecutionId> inRows)
     {
         var rows = new Queue<ExecutionId>(inRows.OrderByDescending(id => id.Due).ThenByDescending(id => id.Suffix, StringComparer.Ordinal));
@@ -70,7 +70,7 @@ internal sealed class SweptJob(JobId job, Retention retention)
 
         CountRowsFrom(long.MinValue);
 
-        // True: the scheduled execution of that due time is one of them.
+        // Returns true if that due time's scheduled execution has a row.
         bool CountRowsFrom(long due)
         {
             while (rows.TryPeek(out var row) && row.Due.ToUnixTimeSeconds() >= due)
@@ -91,10 +91,8 @@ internal sealed class SweptJob(JobId job, Retention retention)
         read[end.Due] = end;
     }
 
-    /// <summary>Decides about what was read.</summary>
-    /// <returns>
-    /// The ends that are to become rows, since their execution has one. Else a record that has lost against another would count again when that is deleted.
-    /// </returns>
+    /// <summary>Decides which decoded entries to remove.</summary>
+    /// <returns>The results to move to rows because their execution already has one. Otherwise a superseded record would reappear when the winning one is deleted.</returns>
     public List<AttemptRecord> Decide()
     {
         foreach (var end in read.Values.SelectMany(execution => execution.Latest()))

@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>The latest due time that was deleted from packs, by job: for a whole bucket in one pack, as JSON.</summary>
+/// <summary>Records the latest due time deleted from packs for each job, as JSON in one pack per bucket.</summary>
 internal static class TrimMarks
 {
-    /// <summary>Far below what etcd takes; a pack that has reached it gets no further jobs.</summary>
+    /// <summary>Jobs per pack, which keeps it far below etcd's size limit. Further jobs go into another pack.</summary>
     private const int MaxJobs = 1_000;
 
     public static async Task<DateTimeOffset?> OfAsync(IPackStore store, JobId job, CancellationToken cancel) =>
@@ -20,7 +20,7 @@ internal static class TrimMarks
         return all;
     }
 
-    /// <returns>False: another node did so at the same time.</returns>
+    /// <returns>False if another node changed the marks concurrently.</returns>
     public static async Task<bool> RaiseAsync(IPackStore store, int bucket, Dictionary<string, long> dues, CancellationToken cancel)
     {
         if (dues.Count == 0) return true;

@@ -7,10 +7,10 @@ using Dcron.Core.Links;
 
 namespace Dcron.Actors.Links.Gateway;
 
-/// <summary>What a hub knows of one process of a linked executor, over all the lines that it has had to it.</summary>
+/// <summary>A gateway's state for one linked executor process, across all its connections.</summary>
 internal sealed class ExecutorSession
 {
-    /// <summary>Further questions push out the oldest, whose asker has given up long since.</summary>
+    /// <summary>Further requests evict the oldest, which has long since timed out.</summary>
     private const int MaxQuestions = 1000;
 
     private Dictionary<Lane, IActorRef>? askers;
@@ -24,26 +24,26 @@ internal sealed class ExecutorSession
 
     public LinkCall Call { get; set; }
 
-    /// <summary>Null: it has none now.</summary>
+    /// <summary>Null while the executor is disconnected.</summary>
     public LinkConnection? Line { get; set; }
 
-    /// <summary>It has been told its ticket on this line.</summary>
+    /// <summary>Whether the executor has received its ticket on the current connection.</summary>
     public bool IsAdmitted { get; set; }
 
-    /// <summary>Whom the history answers.</summary>
+    /// <summary>The sender to which the history replies.</summary>
     public IActorRef ForHistory { get; }
 
-    /// <summary>Who last sent it orders by this hub.</summary>
+    /// <summary>The scheduler that last sent orders through this gateway.</summary>
     public IActorRef Scheduler { get; set; } = ActorRefs.Nobody;
 
     public PulseRequest? LastPulse { get; set; }
 
     public TimeSpan? ClockOffset { get; set; }
 
-    /// <summary>Where it has shown that it listens; null: nowhere that this node reaches.</summary>
+    /// <summary>The verified liveness port, or null if this node cannot reach it.</summary>
     public IPEndPoint? Port { get; set; }
 
-    /// <summary>What shows that it has ended, and since when by the boot clock.</summary>
+    /// <summary>Proof that the process has ended, and when it was obtained, by the boot clock.</summary>
     public (Absence Proof, long At)? End { get; set; }
 
     public void Ask(object question, IActorRef asker)
@@ -54,6 +54,6 @@ internal sealed class ExecutorSession
         Line?.Send(question, lastQuestion);
     }
 
-    /// <summary>Null: nobody waits for that answer.</summary>
+    /// <summary>Returns null if no request is waiting for this response.</summary>
     public IActorRef? TakeAsker(Lane lane) => askers is not null && askers.Remove(lane, out var asker) ? asker : null;
 }

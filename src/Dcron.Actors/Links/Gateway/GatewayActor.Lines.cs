@@ -9,10 +9,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;
 
-// A line from its greeting to its end.
+// The lifecycle of a connection, from greeting to close.
 internal sealed partial class GatewayActor
 {
-    /// <summary>Each with who has called on it; null: nobody yet.</summary>
+    /// <summary>Each connection's session, which is null until the executor identifies itself.</summary>
     private readonly Dictionary<LinkConnection, ExecutorSession?> lines = [];
 
     private Func<Incarnation, string?> NameOf => field ??= process => roll.Nodes.GetValueOrDefault(process)?.Name
@@ -27,7 +27,7 @@ internal sealed partial class GatewayActor
         lines[line] = null;
         _ = Task.Run(() => ListenAsync(line, hub));
         Greet(line);
-        // It may have been revoked since its handshake.
+        // The certificate may have been revoked since the handshake.
         if (peer.Tls is { IsTrusted: false }) Close(line);
     }
 
@@ -85,7 +85,7 @@ internal sealed partial class GatewayActor
 
     private void Meet(LinkConnection line, LinkCall call)
     {
-        // Where it calls from, and not where it says: the only machine whose port this node will try.
+        // Use the connection's source address, not the claimed one, so that this node never probes another machine.
         var port = new IPEndPoint(line.Peer.Host, call.Port);
         var node = call.Node with { Address = port.ToString() };
         var caller = callers.GetValueOrDefault(node.Process);
@@ -124,7 +124,7 @@ internal sealed partial class GatewayActor
     private void Refuse(LinkConnection line, LinkRefused refusal)
     {
         if (!refusal.IsFinal) Warn(line, refusal.Why);
-        // So that one which was revoked knows that starting again does not help.
+        // Send the trust data, so that a revoked node knows that restarting will not help.
         if (neighbours.Trust is { } trust) line.Send(ExcerptsOf(trust).For(line.Peer.Tls!.Peer.Name));
         line.Send(refusal);
         Close(line);
@@ -156,7 +156,7 @@ internal sealed partial class GatewayActor
 
     private void OnProbed(PortProbed probed)
     {
-        // One that has called since then lived longer.
+        // If the executor has reconnected since the probe began, it was still alive.
         if (probed is not { RefusedSince: { } since, Caller: var caller } || !ReferenceEquals(caller.Call, probed.Call)) return;
         var process = caller.Call.Node.Process;
         var measured = caller.ClockOffset is { } offset ? new NodeClock(process, offset, caller.LastPulse?.RoundTrip) : null;
@@ -171,7 +171,7 @@ internal sealed partial class GatewayActor
 
     private sealed record Heard(LinkConnection Line, object Message, Lane Lane);
 
-    /// <param name="Fault">What the peer did wrong; null: it just ended.</param>
+    /// <param name="Fault">The peer's protocol violation, or null if the connection just ended.</param>
     private sealed record Broken(LinkConnection Line, string? Fault);
 
     private sealed record PortShown(ExecutorSession Caller, IPEndPoint? Port);

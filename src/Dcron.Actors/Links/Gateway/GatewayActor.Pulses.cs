@@ -8,18 +8,18 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;
 
-// Warrants. The roll says that an executor belongs, and the list in the store that this node does: so one word of the list serves all executors.
+// Execution leases. The registry confirms the executor, and the membership table confirms this node, so one verdict serves all executors.
 internal sealed partial class GatewayActor
 {
     private const long WordServesMilliseconds = 50;
 
-    /// <summary>What is said of a clock beyond this is no measurement, and would overflow.</summary>
+    /// <summary>A larger clock offset or round trip is invalid, and would overflow.</summary>
     private static readonly TimeSpan Century = TimeSpan.FromDays(36_500);
 
     private readonly ClockOffsets clocks = new();
     private readonly HashSet<ExecutorSession> unanswered = [];
 
-    /// <summary>What the list says of this node, stamped by the boot clock when that was asked.</summary>
+    /// <summary>The membership table's verdict on this node, with the boot clock time of the request.</summary>
     private Pulse? own;
 
     private void Confirm(ExecutorSession caller, PulseRequest request)

@@ -6,7 +6,7 @@ using Dcron.Core.Links;
 
 namespace Dcron.Actors.Links.Gateway;
 
-// Certificates. The keeper hears which each executor has; what it decides they hear from here.
+// Certificates. The gateway forwards executors' trust reports to the scheduler, and its trust updates to the executors.
 internal sealed partial class GatewayActor
 {
     private TrustExcerpts? excerpts;
@@ -21,7 +21,7 @@ internal sealed partial class GatewayActor
         else neighbours.Scheduler.Tell(report, ActorRefs.NoSender);
     }
 
-    // Not within the actor: thousands of certificates take a while, and pulses must not wait.
+    // Runs outside the actor, because checking thousands of certificates would delay lease renewals.
     private void OnTrustChanged()
     {
         var (open, told, hub) = (lines.Keys.ToList(), ExcerptsOf(neighbours.Trust!), Self);

@@ -15,16 +15,13 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;
 
-/// <summary>
-/// Where linked executors dial in, one on each scheduler node at /user/hub. Has a copy of the roll, confirms the warrants of those on it, carries
-/// their messages, and tells the scheduler whom it hears. It decides nothing: when it dies its lines close, and all is said again.
-/// </summary>
+/// <summary>Accepts connections from linked executors, on every scheduler node at /user/hub. It has a copy of the executor registry, confirms the leases of registered executors, relays their messages, and reports their connectivity to the scheduler. It makes no decisions: after a crash, its connections close and all state is sent again.</summary>
 internal sealed partial class GatewayActor : UntypedActor
 {
-    /// <summary>So many callers of the largest size fit a message.</summary>
+    /// <summary>This many link calls of maximum size fit in one message.</summary>
     private const int MaxCalls = 200;
 
-    /// <summary>News waits so long for more: telling it takes a walk through the roll.</summary>
+    /// <summary>Changes are batched for this long, because each report scans the registry.</summary>
     private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(50);
 
     private static readonly ImmutableArray<string> Roles = [NodeRoles.Executor];
@@ -85,7 +82,7 @@ internal sealed partial class GatewayActor : UntypedActor
     {
         switch (message)
         {
-            // From lines.
+            // From connections.
             case Heard m: OnHeard(m); break;
             case PeerSocket m: Open(m); break;
             case Broken m: OnBroken(m); break;
@@ -144,7 +141,7 @@ internal sealed partial class GatewayActor : UntypedActor
         everySecond.At(clock.Now().AddSeconds(1));
     }
 
-    // At gossip: executors hear whose word they need.
+    // Sends executors the current scheduler nodes from gossip, whose confirmations their leases need.
     private void Look()
     {
         memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
@@ -224,7 +221,7 @@ internal sealed partial class GatewayActor : UntypedActor
         }
         catch (Exception e)
         {
-            // No reason to lose the lines of all others.
+            // One bad message must not crash the gateway and close all other connections.
             refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be serialized: {e.Message}");
         }
     }
@@ -238,7 +235,7 @@ internal sealed partial class GatewayActor : UntypedActor
         else foreach (var hub in new ClusterPeers(Context.System).Gateways()) hub.Tell(asked with { IsPassedOn = true }, Sender);
     }
 
-    // Told again until it is in the journal, also to the next scheduler.
+    // Reported repeatedly, even to the next scheduler, until it is in the journal.
     private void Down(DownNodes asked)
     {
         foreach (var name in asked.Nodes)
@@ -251,5 +248,5 @@ internal sealed partial class GatewayActor : UntypedActor
 
 /// <summary>What a gateway needs from its node.</summary>
 /// <param name="Scheduler">The singleton's proxy.</param>
-/// <param name="Membership">Null: the node keeps no list.</param>
+/// <param name="Membership">Null if the node has no membership table.</param>
 internal sealed record GatewayDependencies(IActorRef Directory, ICanTell History, IActorRef Scheduler, IActorRef? Membership, NodeTrust? Trust);

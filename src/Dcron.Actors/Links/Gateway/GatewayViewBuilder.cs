@@ -6,7 +6,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;
 
-/// <summary>What a hub tells executors of gossip.</summary>
+/// <summary>Builds the view of cluster gossip that a gateway sends to executors.</summary>
 internal static class GatewayViewBuilder
 {
     public static GatewayView Of(Cluster cluster, long term, ExecutorRegistry roll)
@@ -23,7 +23,7 @@ internal static class GatewayViewBuilder
         ];
     }
 
-    /// <param name="members">The roles of each, as gossip has them.</param>
+    /// <param name="members">Each member's roles, according to gossip.</param>
     public static LinkOffer OfferOf(IEnumerable<IReadOnlyCollection<string>> members)
     {
         var ignorant = members.Where(roles => !NodeRoles.KnowsLinks(roles)).SelectMany(roles => roles).ToHashSet();

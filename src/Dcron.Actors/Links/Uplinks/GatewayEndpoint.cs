@@ -5,7 +5,7 @@ using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary>A scheduler node as a linked executor has it, over all its lines there. What is told to it while there is none is lost, as in remoting.</summary>
+/// <summary>A linked executor's handle for one scheduler node, across reconnects. Messages sent while disconnected are lost, as in remoting.</summary>
 internal sealed class GatewayEndpoint(ActorSystem system, string address)
 {
     private readonly ActorPath root = new RootActorPath(ClusterPeers.AddressAt(new Address("akka.tcp", system.Name), address));
@@ -14,12 +14,12 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
 
     public LinkConnection? Line { get; set; }
 
-    /// <summary>On this line.</summary>
+    /// <summary>Whether the executor is admitted on the current connection.</summary>
     public bool IsAdmitted { get; set; }
 
     public bool IsDialled { get; set; }
 
-    /// <summary>Why there is no line.</summary>
+    /// <summary>Why there is no connection.</summary>
     public string? Trouble { get; set; }
 
     public IActorRef Hub => field ??= Make(Lane.Hub);
@@ -28,7 +28,7 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
 
     private IActorRef Scheduler => field ??= Make(Lane.Scheduler);
 
-    /// <summary>Who speaks on a lane.</summary>
+    /// <summary>Returns the actor reference for the remote end of a lane.</summary>
     public IActorRef On(Lane lane) => lane switch { Lane.Hub => Hub, Lane.Scheduler => Scheduler, Lane.History => History, _ => Make(lane) };
 
     private ForwardingRef Make(Lane lane) => new(system, root / $"{lane}", (message, _) => Line?.Send(message, lane));

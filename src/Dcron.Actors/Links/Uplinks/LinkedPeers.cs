@@ -3,7 +3,7 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary><see cref="IPeers"/> by what the hubs have told. A linked executor knows no other nodes.</summary>
+/// <summary>The <see cref="IPeers"/> that the gateways have reported. A linked executor knows no other nodes.</summary>
 internal sealed class LinkedPeers : IPeers
 {
     private volatile Known known = new([], [], []);

@@ -13,15 +13,12 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary>
-/// A linked executor's end of its link: keeps a line to every scheduler node, and hands the executor what comes by them. It knows the ticket of its
-/// process, so when it dies the node ends.
-/// </summary>
+/// <summary>The executor's side of a link. It keeps a connection to every scheduler node and passes incoming messages to the executor. It holds the process's ticket, so the node shuts down if this actor crashes.</summary>
 internal sealed class UplinkActor : UntypedActor
 {
     private const int WarnEverySeconds = 30;
 
-    /// <summary>Hung up on so often, and greeted by none, it ends: the cluster may have gone back to a release without links.</summary>
+    /// <summary>After this many hang-ups without a greeting, the node shuts down, because the cluster may have rolled back to a release without links.</summary>
     private const int MaxHangUps = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -94,7 +91,7 @@ internal sealed class UplinkActor : UntypedActor
         foreach (var hub in wanted.Select(HubAt).Where(hub => hub is { Line: null, IsDialled: false }))
         {
             hub.IsDialled = true;
-            // A newcomer is alone in dialling; all others have lost the same line.
+            // A new node connects immediately. Reconnects are jittered, because all executors lost the connection together.
             _ = DialAsync(hub.Address, call.Node.Ticket == 0 ? TimeSpan.Zero : views.Spread * Random.Shared.NextDouble(), stop.Token).PipeTo(Self);
         }
     }
@@ -119,7 +116,7 @@ internal sealed class UplinkActor : UntypedActor
 
         if (dial is not Dial.Answered { Line: var line, View: var view }) return;
         (hangUps, hearsay) = (0, view.Hubs);
-        // A seed may be another name of a node, or a load balancer: each scheduler node counts once, by its own address.
+        // A seed may be an alias or a load balancer. Use only a node's own address, so that it counts once.
         if (isOut || view.Self != hub.Address)
         {
             hub.Trouble = $"its advertised address is {view.Self}";
@@ -145,7 +142,7 @@ internal sealed class UplinkActor : UntypedActor
                 var (message, lane) = await line.ReadAsync();
                 if (contact.Trust?.Present is { } present && !ReferenceEquals(present, checkedBy))
                     checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is no longer trusted");
-                // Before what follows: after its own revocation that is the end.
+                // Apply it before the next read, because the connection ends if it revokes this node.
                 if (message is ClusterTrust told) uplink.Follow(told);
                 actor.Tell(new Heard(hub, line, message, lane), ActorRefs.NoSender);
             }
@@ -167,7 +164,7 @@ internal sealed class UplinkActor : UntypedActor
             case LinkRefused m: Close(hub, $"it rejected this node: {m.Why}"); break;
             case ClusterTrust m: if (m.Version > trustWanted.Version) trustWanted.Asker?.Tell(m); break;
             case Hello m: OnHello(hub, m); break;
-            case OrderBatch when hub != hello.By: break; // overtaken by a hello that came another way
+            case OrderBatch when hub != hello.By: break; // Superseded by a hello through another gateway.
             case AskOutput: Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.On(lane)); break;
             case LeaveCluster m: OnLeave(m, hub.On(lane)); break;
             default: uplink.Executor.Tell(message, hub.On(lane)); break;
@@ -190,7 +187,7 @@ internal sealed class UplinkActor : UntypedActor
 
     private void OnAdmitted(GatewayEndpoint hub, long ticket)
     {
-        // It was taken out between the two, and what it holds may have run elsewhere.
+        // A different ticket means that the node was downed in between, so its attempts may have run elsewhere.
         if (call.Node.Ticket != 0 && call.Node.Ticket != ticket)
         {
             End("it was removed from the cluster");
@@ -202,7 +199,7 @@ internal sealed class UplinkActor : UntypedActor
         SetPeers();
     }
 
-    // Each session has one way, so that its orders stay in order.
+    // Each session uses one gateway, so that its orders arrive in sequence.
     private void OnHello(GatewayEndpoint hub, Hello said)
     {
         if ((said.Term, said.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
@@ -213,7 +210,7 @@ internal sealed class UplinkActor : UntypedActor
 
     private void SetPeers()
     {
-        // Executors differ in whose history they try first.
+        // The hash spreads executors over the history nodes.
         var histories = hubs.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => StableHash.Of($"{hub.Address} {call.Node.Name}"));
         uplink.Peers.Set([.. views.Hubs.Select(a => HubAt(a).Hub)], [.. views.Coming.Select(a => HubAt(a).Hub)], [.. histories.Select(hub => hub.History)]);
     }
@@ -255,8 +252,8 @@ internal sealed class UplinkActor : UntypedActor
     private sealed record Broken(GatewayEndpoint Hub, LinkConnection Line, string Why);
 }
 
-/// <summary>What a link serves.</summary>
-/// <param name="Ready">A scheduler has said hello.</param>
-/// <param name="End">The node is to end.</param>
-/// <param name="Follow">Takes who belongs to the cluster; it may write files.</param>
+/// <summary>The executor and callbacks that a link serves.</summary>
+/// <param name="Ready">Called when a scheduler connects.</param>
+/// <param name="End">Shuts the node down.</param>
+/// <param name="Follow">Applies a trust update. It may write files.</param>
 internal sealed record Uplink(IActorRef Executor, LinkedPeers Peers, Action Ready, Action<CoordinatedShutdown.Reason> End, Action<ClusterTrust> Follow);
