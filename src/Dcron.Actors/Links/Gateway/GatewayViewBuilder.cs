@@ -27,7 +27,8 @@ internal static class GatewayViewBuilder
     public static LinkOffer OfferOf(IEnumerable<IReadOnlyCollection<string>> members)
     {
         var ignorant = members.Where(roles => !NodeRoles.KnowsLinks(roles)).SelectMany(roles => roles).ToHashSet();
-        return ignorant.Contains(NodeRoles.Scheduler) ? LinkOffer.MembersOnly : ignorant.Contains(NodeRoles.Api) ? LinkOffer.Limited : LinkOffer.Open;
+        if (ignorant.Contains(NodeRoles.Scheduler)) return LinkOffer.MembersOnly;
+        return ignorant.Contains(NodeRoles.Api) ? LinkOffer.Limited : LinkOffer.Open;
     }
 
     public static bool AreAlike(GatewayView a, GatewayView b) =>
