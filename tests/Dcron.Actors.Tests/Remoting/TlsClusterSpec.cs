@@ -8,7 +8,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>What good peers say passes, for as long as their certificates hold.</summary>
+/// <summary>Legitimate traffic between nodes is accepted while their certificates are valid.</summary>
 public sealed class TlsClusterSpec : TlsTest
 {
     [Fact]

@@ -11,13 +11,13 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>An actor system on loopback with an inbox that keeps what it is told, and answers <see cref="Departing"/>, which every node may send.</summary>
+/// <summary>An actor system on loopback. Its inbox records messages and echoes <see cref="Departing"/>, which every role may send.</summary>
 internal sealed class TlsNode
 {
     private readonly NodeTrust? trust;
 
-    /// <param name="trust">Null: it speaks plain text.</param>
-    /// <param name="settings">Over the usual ones, by which it says of itself what its certificate does.</param>
+    /// <param name="trust">Null to disable TLS.</param>
+    /// <param name="settings">Overrides of the default settings, in which the node advertises the name and roles of its certificate.</param>
     public TlsNode(NodeTrust? trust, string settings)
     {
         this.trust = trust;
@@ -55,10 +55,10 @@ internal sealed class TlsNode
 
     public ActorSelection Select(TlsNode other, string path = "user/inbox") => System.ActorSelection($"{other.Address}/{path}");
 
-    /// <summary>The inbox of the other, without a selection around what it is told.</summary>
+    /// <summary>Resolves a direct reference to the other node's inbox, so that messages are not wrapped in an actor selection.</summary>
     public IActorRef Refer(TlsNode other) => System.Provider.ResolveActorRef(other.Inbox.Path.ToSerializationFormatWithAddress(other.Address));
 
-    /// <summary>There and back. Whatever this node has sent there before has arrived by then, or never will.</summary>
+    /// <summary>Completes a round trip. Earlier messages to that node have then either arrived or been dropped.</summary>
     public Task ReachAsync(TlsNode other) => AskAsync(Select(other));
 
     public async Task AskAsync(ICanTell asked)

@@ -3,7 +3,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>An authority, and the nodes that a test starts with certificates of it.</summary>
+/// <summary>Base class that provides a CA and starts nodes with certificates that it has issued.</summary>
 public abstract class TlsTest : IAsyncDisposable
 {
     private readonly CertificateAuthority authority = CertificateAuthority.Create("test", Now.AddYears(-1));
@@ -17,7 +17,7 @@ public abstract class TlsTest : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <param name="by">Who signs in place of the cluster's authority; that is the one which is believed all the same.</param>
+    /// <param name="by">A CA that signs instead of the cluster's. The credentials still trust only the cluster's CA.</param>
     private protected NodeCredentials Issue(string name, string role, CertificateAuthority? by = null, int daysAgo = 0) => NodeCredentials.Of(
         Pem.WithKey((by ?? authority).IssuePem(new NodeIdentity("c1", name, [role]), [], Now.AddDays(-daysAgo), CertificateAuthority.Lifetime)),
         new ClusterTrust("c1", 1, Pem.Of([authority.Certificate]), []));

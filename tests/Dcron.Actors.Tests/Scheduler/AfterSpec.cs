@@ -9,10 +9,10 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Jobs that run after others, through the whole scheduler.</summary>
+/// <summary>Job dependencies, tested through the whole scheduler.</summary>
 public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
 {
-    // One in each partition.
+    // One job name per partition.
     private static readonly string[] Names = [.. Enumerable.Range(0, 3).Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(3) == p))];
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         await RunAsync(scheduler, Names[0]);
         await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the parent runs");
 
-        // Either the end of the parent is being written when the scheduler dies, or what its follower makes of it.
+        // The scheduler stops while it writes the parent's result (partition 0) or the dependent job's plan (1).
         Journal.Hold($"partition-{held}");
         (await Runner.StartedAsync()).End(RunEnd.Succeeded(0));
         await Journal.HeldAsync();
@@ -120,7 +120,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         Assert.Equal(deletes ? null : "@manually", (await FindAsync(scheduler, Names[1]))?.Definition.Schedule.Text);
     }
 
-    // Whoever asked has been told that nobody answered, and may have asked for something else since.
+    // The client has already timed out and may have sent another request since.
     [Fact]
     public async Task A_definition_waits_for_the_partitions_no_longer_than_whoever_asked()
     {
@@ -140,7 +140,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         Assert.Null(await FindAsync(scheduler, Names[1]));
     }
 
-    // It cannot recover: the first entry of its term is not written.
+    // The held partition cannot recover, because it cannot write the first entry of the new term.
     [Fact]
     public async Task Works_after_a_takeover_while_another_partition_is_away_and_owes_it_nothing()
     {
@@ -173,7 +173,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         return scheduler;
     }
 
-    // A node takes a moment to come up.
+    // Retries until the node is up.
     private async Task RunAsync(IActorRef scheduler, string job)
     {
         var run = new JobCommand.Run(JobId.Of(job), "m1");

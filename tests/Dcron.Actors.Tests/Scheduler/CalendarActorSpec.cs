@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The keeper of calendars, with two partitions that the test plays.</summary>
+/// <summary>Tests the calendar actor with two test probes as its partitions.</summary>
 public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "keeper", output)
 {
     private static readonly CalendarId Name = CalendarId.Of("c");
@@ -113,7 +113,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
 
         Assert.Equal(
             "calendar 'c' is used by 7 jobs: a, b1, b2, b3, b4, ...; remove it from them first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
-        // From here on jobs may name it again.
+        // The update allows jobs to reference the calendar again.
         await One.ExpectMsgAsync<CalendarsUpdate>();
     }
 
@@ -145,7 +145,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         await One.ExpectMsgAsync<AskCalendarUsers>();
         keeper.Tell(new CalendarUsers(0, Name, 0, []));
 
-        // Until it is asked, its jobs may name the calendar.
+        // A restarted partition lets jobs reference the calendar until it is asked again.
         keeper.Tell(new PartitionUp(0));
         await One.ExpectMsgAsync<CalendarsUpdate>();
         await One.ExpectMsgAsync<AskCalendarUsers>();

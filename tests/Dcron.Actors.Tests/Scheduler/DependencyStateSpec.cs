@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Who runs after whom, as two partitions tell it, and as the journal has it for the next scheduler.</summary>
+/// <summary>The dependency graph, as the partitions report it and as the journal stores it for the next scheduler.</summary>
 public sealed class DependencyStateSpec
 {
     private static readonly JobId Parent = JobId.Of("parent");

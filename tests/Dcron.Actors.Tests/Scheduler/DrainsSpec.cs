@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A drained node, from the request to the executor.</summary>
+/// <summary>Node drains, tested from the request through to the executor.</summary>
 public sealed class DrainsSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]

@@ -20,7 +20,7 @@ public sealed class ExecutorLinkSpec : TestKit
     private const long Term = 3;
     private static readonly NodeInfo Node = new("n1", new Incarnation(7), ImmutableSortedDictionary<string, string>.Empty);
 
-    // A job of each of two partitions.
+    // One job for each of the two partitions.
     private static readonly JobId[] JobOf = [.. Enumerable.Range(0, 2).Select(p => Enumerable.Range(0, 99).Select(i => JobId.Of($"j{i}")).First(j => j.PartitionOf(2) == p))];
 
     private readonly FakeTimeProvider clock = new();
@@ -149,7 +149,7 @@ public sealed class ExecutorLinkSpec : TestKit
         await NothingCameAsync(executor);
     }
 
-    // A message that remoting cannot send would be repeated for ever, and nothing after it would arrive.
+    // A message that is too large for remoting would be resent forever and block all later ones.
     [Fact]
     public async Task Puts_large_work_into_messages_of_its_own()
     {

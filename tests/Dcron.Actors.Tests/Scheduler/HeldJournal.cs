@@ -8,7 +8,7 @@ using Akka.Persistence.Snapshot;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The store of a test's actor system, in memory: what is in it, and what becomes of the next write.</summary>
+/// <summary>In-memory store of a test's actor system. Records writes, and can hold, fail or reject them.</summary>
 internal sealed class Store
 {
     private static readonly ConditionalWeakTable<ActorSystem, Store> Stores = [];
@@ -49,31 +49,31 @@ internal sealed class Store
 
     public static Store Of(ActorSystem system) => Stores.GetValue(system, _ => new Store());
 
-    /// <summary>What was ever written under a persistence id, oldest first.</summary>
+    /// <summary>All entries ever written under a persistence ID, oldest first.</summary>
     public ImmutableArray<object> Entries(string id)
     {
         lock (guard) return [.. entries.Where(e => e.Id == id).Select(e => e.Payload)];
     }
 
-    /// <summary>Numbers of the snapshots that are there.</summary>
+    /// <summary>Sequence numbers of the existing snapshots.</summary>
     public ImmutableArray<long> Snapshots(string id)
     {
         lock (guard) return [.. snapshots.Where(s => s.PersistenceId == id).Select(s => s.SequenceNr).Order()];
     }
 
-    /// <summary>How many entries the last recovery was given.</summary>
+    /// <summary>The number of entries that the last recovery replayed.</summary>
     public int Replayed(string id)
     {
         lock (guard) return replayed.GetValueOrDefault(id);
     }
 
-    /// <summary>From here on writes wait, those of persistence ids that begin so.</summary>
+    /// <summary>Blocks further writes to persistence IDs that start with the given prefix.</summary>
     public void Hold(string ids = "")
     {
         lock (guard) (heldIds, hold, waiting) = (ids, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
     }
 
-    /// <summary>A write waits.</summary>
+    /// <summary>Completes when a write is blocked.</summary>
     public Task HeldAsync() => waiting.Task.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
 
     public void LetGo()
@@ -85,7 +85,7 @@ internal sealed class Store
         }
     }
 
-    /// <summary>The writes that wait fail.</summary>
+    /// <summary>Fails the blocked writes.</summary>
     public void FailHeld()
     {
         lock (guard)
@@ -105,7 +105,7 @@ internal sealed class Store
         lock (guard) rejectNext = true;
     }
 
-    /// <summary>Null: written.</summary>
+    /// <summary>Returns null on success, or the exception that rejects the write.</summary>
     public async Task<Exception?> WriteAsync(IReadOnlyList<IPersistentRepresentation> events)
     {
         Task held;
@@ -131,7 +131,7 @@ internal sealed class Store
                 return new InvalidOperationException("no serializer");
             }
 
-            // As every journal that Dcron is run with: an entry is created, never replaced.
+            // Like every supported journal, never overwrite an entry.
             foreach (var e in events)
                 if (!taken.Add((e.PersistenceId, e.SequenceNr))) throw new IOException($"{e.PersistenceId} has an entry {e.SequenceNr}");
             entries.AddRange(events.Select(e => (e.PersistenceId, e.Payload)));

@@ -9,7 +9,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What a partition tells the projections of api nodes.</summary>
+/// <summary>The job updates that a partition sends to the read models of API nodes.</summary>
 public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
@@ -18,7 +18,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         const int count = JobFeed.MaxJobs + 20;
         var partition = await StartAsync();
         for (var i = 0; i < count - 1; i++) Ask(partition, new JobCommand.Put(Job($"j{i:000}", "@manually")));
-        // When the last is there, all are: what came while somebody follows would be told as news.
+        // Wait for the last save, because a job that is saved after the subscription arrives as a change.
         await PutAsync(partition, Job($"j{count - 1:000}", "@manually"));
         var projection = Follow(partition);
 
@@ -172,7 +172,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         return projection;
     }
 
-    /// <summary>A projection that knows all there is.</summary>
+    /// <summary>Returns a subscriber that has received all jobs.</summary>
     private async Task<TestProbe> FollowedAsync(IActorRef partition)
     {
         var projection = Follow(partition);

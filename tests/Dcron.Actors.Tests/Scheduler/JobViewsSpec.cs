@@ -7,7 +7,6 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>How a partition shows its jobs.</summary>
 public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]

@@ -17,7 +17,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A result of an attempt that is final already, or from a process that does not have it: scheduling ignores it, and the log names it.</summary>
+/// <summary>A result for a finished attempt, or from a process that does not own the attempt, is logged but does not affect scheduling.</summary>
 public sealed class LateResultsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -87,7 +87,7 @@ public sealed class LateResultsSpec
     [Fact]
     public void Refuses_the_result_of_an_earlier_process_of_the_node_that_has_the_attempt_now()
     {
-        // The old process had it, said goodbye, and the new one of the same name has it now.
+        // The old process shuts down gracefully, and the attempt moves to the node's new process.
         Round(Noon.AddSeconds(1), r => r.Take(new NodeGone(Old, Noon)));
         Ready(Young);
         Round(Noon.AddSeconds(2), r => r.TakeDue([Job]));
@@ -113,7 +113,7 @@ public sealed class LateResultsSpec
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
     }
 
-    // A scheduler that took over has not heard of the start, so an edit takes the attempt back; the node comes back, and its work goes on.
+    // After a failover the scheduler does not know that the attempt has started, so an edit revokes it. The node then returns with the attempt still running.
     [Fact]
     public void Takes_from_a_later_process_that_the_work_of_a_revoked_attempt_goes_on()
     {

@@ -9,7 +9,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Limits on what runs at once, over all partitions and over a takeover.</summary>
+/// <summary>Concurrency limits across partitions and failovers.</summary>
 public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
@@ -31,7 +31,7 @@ public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
         }
 
         await UntilAsync(scheduler, async () => (await QueueAsync(scheduler)).Limits.Single().Taken == 0, "all slots are free");
-        // The six come in two or three messages, one a partition: of the last four all are known.
+        // Each partition requests its slots separately, so only the last four jobs are sure to start by priority.
         Assert.Equal(["a0", "a1", "a2", "a3", "a4", "a5"], order.Order());
         Assert.True(Average(order[2..4]) > Average(order[4..]));
     }

@@ -20,7 +20,7 @@ public sealed class ListedJobsSpec
         Assert.Equal((page, thereIsMore), (SomeJobs.Names(merged.Items), merged.More));
     }
 
-    // What comes after the last name of a partition that stopped early may be in that partition as well.
+    // A partition with a truncated list may hold more names after the last one that it returned.
     [Fact]
     public void Of_deleted_jobs_it_goes_as_far_as_every_partition_has_looked()
     {
