@@ -12,7 +12,7 @@ namespace Dcron.Actors.Tests.Remoting;
 public sealed class TlsClusterSpec : TlsTest
 {
     [Fact]
-    public async Task Refuses_nothing_that_Akka_says_on_nodes_of_any_role_from_join_to_leave()
+    public async Task Accepts_all_Akka_messages_from_every_role_between_join_and_leave()
     {
         var (first, executor, api) = (await FoundAsync(), Start("web", "executor"), Start("door", "api"));
         TlsNode[] all = [first, executor, api];
@@ -35,7 +35,7 @@ public sealed class TlsClusterSpec : TlsTest
     }
 
     [Fact]
-    public async Task Carries_small_and_large_messages_in_order_also_more_than_may_wait()
+    public async Task Delivers_a_burst_of_small_and_large_messages_in_order()
     {
         var (first, second) = (Start("first", "scheduler"), Start("second", "api"));
         await first.ReachAsync(second);
@@ -48,7 +48,7 @@ public sealed class TlsClusterSpec : TlsTest
     }
 
     [Fact]
-    public async Task Shows_a_renewed_certificate_without_a_restart_and_keeps_its_connections()
+    public async Task Presents_a_renewed_certificate_without_restarting_or_disconnecting()
     {
         var (first, late) = (Start("first", "scheduler"), Start(Issue("late", "executor", daysAgo: 100)));
         await first.UntilRefusedAsync("expired", () => late.Select(first).Tell(new Departing()));
@@ -64,7 +64,7 @@ public sealed class TlsClusterSpec : TlsTest
     }
 
     [Fact]
-    public async Task Ends_the_open_connections_of_a_revoked_node_and_makes_no_new_ones()
+    public async Task Closes_the_connections_of_a_revoked_node_and_rejects_new_ones()
     {
         var (first, revoked, other) = (Start("first", "scheduler"), Start("door", "api"), Start("other", "api"));
         await Task.WhenAll(revoked.ReachAsync(first), other.ReachAsync(first));

@@ -16,7 +16,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     private static readonly string[] Names = [.. Enumerable.Range(0, 3).Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(3) == p))];
 
     [Fact]
-    public async Task Runs_a_chain_and_a_join_for_the_due_time_of_its_first_job()
+    public async Task Runs_a_chain_and_a_join_with_the_due_time_of_the_root_job()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));
@@ -31,7 +31,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Runs_after_a_run_that_a_person_asked_for_with_its_suffix()
+    public async Task A_dependent_job_inherits_the_suffix_of_a_manual_run()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))));
@@ -48,7 +48,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     [InlineData(0, false)]
     [InlineData(1, true)]
     [InlineData(1, false)]
-    public async Task Runs_a_follower_once_over_a_takeover_between_the_end_of_its_parent_and_its_record(int held, bool written)
+    public async Task Runs_a_dependent_job_once_if_a_failover_interrupts_a_journal_write(int held, bool written)
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))) with { Work = new ShellWork { Command = "true" } });
@@ -74,7 +74,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Refuses_a_circle_by_its_path_also_when_both_halves_are_saved_at_once()
+    public async Task Rejects_and_names_a_cycle_even_if_both_jobs_are_saved_concurrently()
     {
         var scheduler = await StartAllAsync();
 
@@ -85,7 +85,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Knows_after_a_takeover_what_would_be_a_circle()
+    public async Task Detects_a_dependency_cycle_after_a_failover()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[1], After(Names[0])));
@@ -101,7 +101,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_definition_that_waits_for_the_partitions_does_not_undo_what_is_asked_after_it(bool deletes)
+    public async Task A_save_that_waits_for_the_partitions_does_not_undo_a_later_request(bool deletes)
     {
         await JoinAsync();
         await StartDirectoryAsync();
@@ -122,7 +122,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
 
     // The client has already timed out and may have sent another request since.
     [Fact]
-    public async Task A_definition_waits_for_the_partitions_no_longer_than_whoever_asked()
+    public async Task Drops_a_save_that_still_waits_for_the_partitions_after_the_client_timeout()
     {
         await JoinAsync();
         await StartDirectoryAsync();
@@ -142,7 +142,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
 
     // The held partition cannot recover, because it cannot write the first entry of the new term.
     [Fact]
-    public async Task Works_after_a_takeover_while_another_partition_is_away_and_owes_it_nothing()
+    public async Task Dependencies_run_while_a_partition_is_down_and_it_catches_up_later()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));

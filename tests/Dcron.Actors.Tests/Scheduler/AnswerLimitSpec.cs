@@ -16,7 +16,7 @@ public sealed class AnswerLimitSpec
     private static readonly JobView Oversized = Job("huge", 5_000_000);
 
     [Fact]
-    public void A_page_of_jobs_ends_where_the_message_is_full()
+    public void A_page_of_jobs_is_cut_at_the_message_size_limit()
     {
         var page = Fit<JobsListed>(new JobsListed([.. "abcde".Select(name => Job($"{name}", 1_000_000))], More: false));
 
@@ -24,7 +24,7 @@ public sealed class AnswerLimitSpec
     }
 
     [Fact]
-    public void A_page_of_deleted_jobs_ends_where_the_message_is_full()
+    public void A_page_of_deleted_jobs_is_cut_at_the_message_size_limit()
     {
         ImmutableArray<EarlierDefinition> document = [new EarlierDefinition(1, SomeJobs.Noon, ImmutableArray.Create(new byte[1_000_000]))];
         var deleted = "abcde".Select(name => new DeletedJob(JobId.Of($"{name}"), SomeJobs.Noon, null, document));
@@ -35,18 +35,18 @@ public sealed class AnswerLimitSpec
     }
 
     [Fact]
-    public void A_job_that_fits_no_message_does_not_block_the_list_or_the_feed()
+    public void An_oversized_job_does_not_block_the_list_or_the_feed()
     {
         Assert.Equal("a z", SomeJobs.Names(Fit<JobsListed>(new JobsListed([Job("a", 1), Oversized, Job("z", 1)], More: false)).Items));
         Assert.Empty(AnswerLimit.Fit(new JobsUpdate(1, 0, 1, 1, [Oversized], []), NoLogger.Instance).Jobs);
     }
 
     [Fact]
-    public void A_query_for_that_job_is_refused_with_advice() =>
+    public void A_query_for_an_oversized_job_is_rejected_with_advice() =>
         Assert.Contains("node of the active scheduler", Fit<JobReply.Refused>(new JobFound(Oversized)).Reason, StringComparison.Ordinal);
 
     [Fact]
-    public void Long_reasons_of_executions_are_cut_and_the_definition_stays_whole()
+    public void Truncates_long_execution_reasons_and_keeps_the_definition_intact()
     {
         var job = Job("a", 1_000_000);
         var result = new AttemptResult(Outcome.Failed, null, new string('x', 64_000), null, SomeJobs.Noon);

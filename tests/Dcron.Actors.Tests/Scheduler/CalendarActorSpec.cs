@@ -25,7 +25,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     private TestProbe Two => field ??= CreateTestProbe("two");
 
     [Fact]
-    public async Task Answers_when_every_partition_has_recorded_the_change()
+    public async Task Replies_once_every_partition_has_recorded_the_change()
     {
         var keeper = await StartAsync();
         var asker = Ask(keeper, new CalendarCommand.Put(Sundays));
@@ -42,7 +42,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Tells_again_until_it_is_recorded()
+    public async Task Resends_an_update_until_the_partition_has_recorded_it()
     {
         var keeper = await StartAsync();
         Ask(keeper, new CalendarCommand.Put(Sundays));
@@ -58,7 +58,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Tells_a_partition_that_comes_up_what_there_is()
+    public async Task Sends_the_calendars_to_a_partition_that_starts()
     {
         var keeper = await StartAsync();
         await DoneAsync(keeper, new CalendarCommand.Put(Sundays), 1);
@@ -69,7 +69,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Has_the_calendars_of_its_journal_after_a_takeover_and_of_its_snapshot()
+    public async Task Recovers_calendars_from_the_snapshot_and_journal_after_a_failover()
     {
         var keeper = await StartAsync();
         for (var i = 1; i <= 25; i++) await DoneAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);
@@ -85,7 +85,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Takes_one_change_after_the_other()
+    public async Task Applies_changes_one_at_a_time()
     {
         var keeper = await StartAsync();
         var first = Ask(keeper, new CalendarCommand.Put(Sundays));
@@ -100,7 +100,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Refuses_to_delete_a_calendar_that_jobs_name_and_names_them()
+    public async Task Refuses_to_delete_a_calendar_in_use_and_lists_its_jobs()
     {
         var keeper = await StartAsync();
         await DoneAsync(keeper, new CalendarCommand.Put(Sundays), 1);
@@ -118,7 +118,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Deletes_a_calendar_that_no_job_names()
+    public async Task Deletes_an_unused_calendar()
     {
         var keeper = await StartAsync();
         await DoneAsync(keeper, new CalendarCommand.Put(Sundays), 1);
@@ -137,7 +137,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Asks_a_partition_that_comes_up_again_for_the_jobs_that_name_a_calendar()
+    public async Task Asks_a_restarted_partition_again_which_jobs_use_a_calendar()
     {
         var keeper = await StartAsync();
         await DoneAsync(keeper, new CalendarCommand.Put(Sundays), 1);
@@ -168,7 +168,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     }
 
     [Fact]
-    public async Task Does_not_begin_from_the_snapshot_of_a_later_term()
+    public async Task Stops_if_the_snapshot_is_from_a_later_term()
     {
         var keeper = await StartAsync(term: 2);
         for (var i = 1; i <= 25; i++) await DoneAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);

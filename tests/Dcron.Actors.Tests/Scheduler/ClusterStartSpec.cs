@@ -9,7 +9,7 @@ public sealed class ClusterStartSpec
     private readonly ClusterStart start = new();
 
     [Fact]
-    public void Is_a_start_where_nobody_has_heard_of_a_term_once_and_a_little_after_all_are_there()
+    public void Signals_a_cluster_start_once_after_a_delay_if_no_node_knows_a_term()
     {
         start.NoteTerm(0);
         start.NoteNode();
@@ -46,7 +46,7 @@ public sealed class ClusterStartSpec
     }
 
     [Fact]
-    public void Is_a_takeover_where_one_node_has_lived_under_an_earlier_term_also_if_it_comes_a_moment_later()
+    public void Signals_no_cluster_start_if_any_node_reports_an_earlier_term_during_the_delay()
     {
         start.NoteNode();
         start.Settle(allPartitions: true, Noon);

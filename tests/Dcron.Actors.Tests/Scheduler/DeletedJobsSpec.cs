@@ -14,7 +14,7 @@ public sealed class DeletedJobsSpec
     private readonly DeletedJobs deleted = new(Kept);
 
     [Fact]
-    public void Keeps_the_last_one_of_each_name_in_order_of_name()
+    public void Keeps_the_latest_deletion_of_each_name_sorted_by_name()
     {
         foreach (var (name, at) in new[] { ("b", 0), ("a", 1), ("b", 2) }) deleted.Add(Job(name, at));
 
@@ -27,7 +27,7 @@ public sealed class DeletedJobsSpec
     }
 
     [Fact]
-    public void Forgets_them_after_the_time_that_is_set()
+    public void Drops_deleted_jobs_after_the_retention_period()
     {
         deleted.Add(Job("a", 0));
         var later = Noon + Kept;
@@ -39,7 +39,7 @@ public sealed class DeletedJobsSpec
     }
 
     [Fact]
-    public void Holds_no_more_than_so_many_bytes_and_drops_the_oldest()
+    public void Evicts_the_oldest_jobs_above_the_size_limit()
     {
         const int size = DeletedJobs.MaxBytes / 10;
         for (var i = 0; i < 100; i++) deleted.Add(Job($"j{i:00}", i, size));
@@ -50,7 +50,7 @@ public sealed class DeletedJobsSpec
     }
 
     [Fact]
-    public void A_team_that_fills_the_trash_loses_its_own_jobs()
+    public void A_team_that_fills_the_trash_evicts_only_its_own_jobs()
     {
         deleted.Add(Job("payroll", 0, team: "b"));
         for (var i = 1; i < 100; i++) deleted.Add(Job($"j{i}", i, DeletedJobs.MaxBytes / 10));

@@ -17,7 +17,7 @@ public sealed class DependencyStateSpec
     public DependencyStateSpec() => follows = new DependencyState(noted);
 
     [Fact]
-    public void In_a_new_cluster_the_partitions_hear_of_it_when_all_have_told_theirs()
+    public void A_new_cluster_publishes_the_graph_once_all_partitions_have_reported()
     {
         follows.TakeOver();
         Assert.False(follows.Take(Up(0, Child, Parent), 2));
@@ -32,7 +32,7 @@ public sealed class DependencyStateSpec
     }
 
     [Fact]
-    public void After_a_takeover_each_partition_hears_at_once_what_the_journal_has()
+    public void The_journaled_graph_is_available_immediately_after_a_failover()
     {
         noted.Recover([new ParentsNoted(Child, [Parent])]);
         follows.TakeOver();
@@ -43,7 +43,7 @@ public sealed class DependencyStateSpec
     }
 
     [Fact]
-    public void Tells_which_parents_have_got_or_lost_a_follower()
+    public void Reports_which_parents_gained_or_lost_a_dependent_job()
     {
         Complete();
         var reservation = follows.Reserve(Child, [Parent]);
@@ -57,7 +57,7 @@ public sealed class DependencyStateSpec
     }
 
     [Fact]
-    public void Refuses_a_circle_with_what_is_about_to_be_saved()
+    public void Rejects_a_cycle_through_a_job_that_is_being_saved()
     {
         Complete();
         follows.Reserve(Child, [Parent]);
@@ -67,7 +67,7 @@ public sealed class DependencyStateSpec
     }
 
     [Fact]
-    public void The_journal_has_at_least_what_is_saved_and_forgets_the_rest_before_a_snapshot()
+    public void The_journal_holds_a_superset_of_the_saved_parents_until_it_is_pruned()
     {
         noted.Recover([]);
         noted.Note(new ParentsNoted(Child, [Parent, JobId.Of("former")]));
@@ -80,7 +80,7 @@ public sealed class DependencyStateSpec
     }
 
     [Fact]
-    public void The_journal_has_none_before_it_has_had_all()
+    public void The_journal_has_no_graph_until_a_complete_one_is_stored()
     {
         noted.Note(new ParentsNoted(Child, [Parent]));
 
@@ -89,7 +89,7 @@ public sealed class DependencyStateSpec
     }
 
     [Fact]
-    public void After_very_many_notes_a_snapshot_is_due()
+    public void A_snapshot_is_due_after_many_dependency_changes()
     {
         noted.Recover([]);
         for (var i = 0; i < 1000; i++) noted.Note(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));

@@ -12,11 +12,11 @@ public sealed class DrainRulesSpec
     private static readonly Drains Drains = Drains.None.With(Known);
 
     [Fact]
-    public void A_drain_from_a_backup_keeps_its_start() =>
+    public void A_drain_restored_from_a_backup_keeps_its_start_time() =>
         Assert.Equal(Known, DrainRules.Decide(Drains.None, new DrainNode("n1", "new disk", "ada") { At = Noon }, Noon.AddDays(1)).Answer.Drain);
 
     [Fact]
-    public void Drains_a_node_and_gives_it_back()
+    public void Drains_and_undrains_a_node()
     {
         var drained = DrainRules.Decide(Drains.None, new DrainNode("n1", "new disk", "ada"), Noon);
         Assert.Equal((JobChange.Created, Known), (drained.Answer.Change, drained.Answer.Drain));
@@ -28,7 +28,7 @@ public sealed class DrainRulesSpec
     }
 
     [Fact]
-    public void Another_reason_is_a_change_since_the_same_time()
+    public void A_new_reason_updates_the_drain_and_keeps_its_start_time()
     {
         var again = DrainRules.Decide(Drains, new DrainNode("n1", "two disks", "ada"), Noon.AddHours(1));
 
@@ -36,7 +36,7 @@ public sealed class DrainRulesSpec
     }
 
     [Fact]
-    public void Records_nothing_where_nothing_changes()
+    public void Records_nothing_if_nothing_changes()
     {
         Assert.Equal(new DrainRules.Decision(new DrainAnswer(JobChange.None, Known), null), DrainRules.Decide(Drains, new DrainNode("n1", "new disk", "ada"), Noon.AddHours(1)));
         Assert.Equal(new DrainRules.Decision(new DrainAnswer(JobChange.None, null), null), DrainRules.Decide(Drains, new UndrainNode("n2")));

@@ -13,7 +13,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class DrainsSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
-    public async Task Stays_drained_under_the_next_scheduler_until_it_is_given_back()
+    public async Task A_node_stays_drained_across_a_failover_until_it_is_undrained()
     {
         await JoinAsync();
         var directory = await StartDirectoryAsync();

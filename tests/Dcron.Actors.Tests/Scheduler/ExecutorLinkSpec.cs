@@ -38,7 +38,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_hello_until_the_executor_answers()
+    public async Task Repeats_the_hello_until_the_executor_replies()
     {
         var hello = await HelloAsync();
         Assert.Equal((Term, Node.Incarnation), (hello.Term, hello.To));
@@ -54,7 +54,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Tells_each_partition_its_part_of_the_ledger_and_the_scheduler_the_term_before()
+    public async Task Splits_the_ledger_by_partition_and_reports_the_previous_term_to_the_scheduler()
     {
         await HelloAsync();
         link.Tell(Ledger([Entry(0), Entry(1)], previousTerm: 2));
@@ -82,7 +82,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Takes_no_answer_of_another_term_or_another_process()
+    public async Task Ignores_replies_from_another_term_or_incarnation()
     {
         await HelloAsync();
         link.Tell(Ledger() with { Term = Term - 1 });
@@ -96,7 +96,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Takes_no_ledger_and_no_orders_of_a_session_before_the_latest()
+    public async Task Ignores_ledgers_and_orders_from_an_earlier_session()
     {
         await ComeUpAsync();
         var before = session;
@@ -131,7 +131,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Carries_orders_in_numbered_batches_and_repeats_those_that_are_not_taken()
+    public async Task Sends_orders_in_numbered_batches_and_resends_unacknowledged_ones()
     {
         await ComeUpAsync();
         Send(1200);
@@ -151,7 +151,7 @@ public sealed class ExecutorLinkSpec : TestKit
 
     // A message that is too large for remoting would be resent forever and block all later ones.
     [Fact]
-    public async Task Puts_large_work_into_messages_of_its_own()
+    public async Task Splits_large_orders_across_batches_by_size()
     {
         await ComeUpLinkedAsync();
 
@@ -172,7 +172,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task An_order_too_large_for_any_message_fails_its_own_attempt_and_blocks_no_other()
+    public async Task An_oversized_order_fails_its_own_attempt_without_blocking_others()
     {
         await ComeUpLinkedAsync();
         var (huge, small) = (Arm(1, 5_000_000), Arm(2, 10));
@@ -187,7 +187,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task An_executor_of_the_same_process_gets_an_order_of_any_size()
+    public async Task An_in_process_executor_receives_orders_of_any_size()
     {
         await ComeUpAsync();
         var huge = Arm(1, 5_000_000);
@@ -198,7 +198,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Sends_no_further_batch_while_a_frame_of_bytes_is_unconfirmed()
+    public async Task Stops_sending_while_the_unacknowledged_bytes_exceed_one_frame()
     {
         await ComeUpLinkedAsync();
         link.Tell(new SendOrders(session, [.. Enumerable.Range(1, 3).Select(i => Arm(i, 3_000_000))]));
@@ -212,7 +212,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Has_eight_batches_under_way_and_no_more()
+    public async Task Keeps_at_most_eight_batches_in_flight()
     {
         await ComeUpAsync();
         Send(4600);
@@ -227,7 +227,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Tells_partitions_when_the_node_cannot_be_reached_and_starts_over_when_it_can()
+    public async Task Notifies_partitions_of_an_unreachable_node_and_resynchronizes_when_it_returns()
     {
         await ComeUpAsync();
         Send(1);
@@ -245,7 +245,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Asks_for_the_ledger_again_when_a_partition_has_started_again()
+    public async Task Requests_the_ledger_again_when_a_partition_restarts()
     {
         await ComeUpAsync();
 
@@ -255,7 +255,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Tells_partitions_once_that_the_node_is_about_to_stop_and_again_after_each_ledger()
+    public async Task Announces_a_leaving_node_once_and_again_after_each_ledger()
     {
         await ComeUpAsync();
         link.Tell(new DrainNotice(Term, Node.Incarnation));
@@ -273,7 +273,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Gives_each_partition_the_reports_of_its_jobs()
+    public async Task Routes_reports_to_the_partition_of_their_job()
     {
         await ComeUpAsync();
 
@@ -321,7 +321,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Waits_for_the_last_part_of_a_long_ledger_and_takes_a_repeated_answer_from_its_start()
+    public async Task Waits_for_all_ledger_parts_and_restarts_if_the_first_is_resent()
     {
         await HelloAsync();
         link.Tell(Ledger([Entry(0)]) with { More = true });
@@ -335,7 +335,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Starts_over_by_another_hub_and_hears_the_one_before_no_more()
+    public async Task Reconnects_through_a_new_gateway_and_ignores_the_previous_one()
     {
         var (before, hub) = (await HelloAsync(), CreateTestProbe());
         link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), hub.Ref));

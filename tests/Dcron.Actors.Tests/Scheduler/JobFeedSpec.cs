@@ -13,7 +13,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Tells_whoever_asks_of_all_jobs_in_parts_that_are_numbered()
+    public async Task Sends_all_jobs_to_a_new_subscriber_in_numbered_parts()
     {
         const int count = JobFeed.MaxJobs + 20;
         var partition = await StartAsync();
@@ -33,7 +33,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Tells_of_a_job_that_changes_again_and_again_once_in_a_while()
+    public async Task Coalesces_frequent_changes_of_a_job()
     {
         var partition = await StartAsync();
         var projection = await FollowedAsync(partition);
@@ -48,7 +48,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Tells_of_a_start_of_an_end_and_of_a_deletion()
+    public async Task Publishes_starts_results_and_deletions()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -68,7 +68,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Tells_what_a_deleted_job_still_runs_until_that_has_ended()
+    public async Task Publishes_the_running_executions_of_a_deleted_job_until_they_end()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -90,7 +90,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Tells_of_new_followers_of_its_own_jobs_and_of_no_others()
+    public async Task Publishes_new_dependents_only_for_its_own_jobs()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
@@ -105,7 +105,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Tells_nothing_that_is_not_durable()
+    public async Task Publishes_only_persisted_changes()
     {
         var partition = await StartAsync();
         var projection = await FollowedAsync(partition);
@@ -123,7 +123,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Gives_a_mark_back_with_what_was_changed_before_it()
+    public async Task Echoes_a_sync_marker_with_the_changes_that_preceded_it()
     {
         var partition = await StartAsync();
         var projection = await FollowedAsync(partition);
@@ -138,7 +138,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Begins_anew_for_whoever_has_missed_something()
+    public async Task Restarts_the_feed_for_a_subscriber_that_missed_an_update()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
@@ -150,7 +150,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     }
 
     [Fact]
-    public async Task Tells_nothing_more_to_whoever_does_not_ask_again()
+    public async Task Drops_a_subscriber_that_does_not_renew_its_subscription()
     {
         var partition = await StartAsync();
         var (stays, leaves) = (await FollowedAsync(partition), await FollowedAsync(partition));

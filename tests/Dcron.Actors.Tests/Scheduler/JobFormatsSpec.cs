@@ -21,7 +21,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     private readonly HeldMark mark = new();
 
     [Fact]
-    public async Task Are_refused_while_a_member_holds_the_format_back()
+    public async Task Rejects_format_3_jobs_while_an_old_member_blocks_the_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "name:old");
         var after = new AfterSchedule([JobId.Of("parent")], AfterOn.Success, AfterJoin.All);
@@ -43,7 +43,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Wait_for_the_upgrade_of_the_store()
+    public async Task A_format_3_job_waits_for_the_storage_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s") with { Name = JobId.Of("plain") }));
@@ -57,7 +57,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Are_refused_if_the_store_cannot_be_upgraded()
+    public async Task Rejects_a_format_3_job_if_the_storage_upgrade_fails()
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
@@ -68,7 +68,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Do_not_undo_a_later_request_while_they_wait()
+    public async Task A_save_that_waits_for_the_upgrade_does_not_undo_a_later_request()
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
@@ -79,7 +79,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task A_calendar_is_refused_while_a_member_holds_the_format_back()
+    public async Task Rejects_a_format_3_calendar_while_an_old_member_blocks_the_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "name:old");
 
@@ -91,7 +91,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task A_calendar_waits_for_the_upgrade_of_the_store()
+    public async Task A_format_3_calendar_waits_for_the_storage_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
@@ -104,7 +104,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task A_mark_is_refused_while_a_member_holds_the_format_back()
+    public async Task Rejects_marking_a_run_succeeded_while_an_old_member_blocks_the_upgrade()
     {
         var scheduler = await StartAsync("scheduler", "name:old");
 
@@ -118,7 +118,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_mark_is_stored_only_after_the_upgrade_of_the_store(bool isUpgraded)
+    public async Task Marks_a_run_succeeded_only_after_the_storage_upgrade(bool isUpgraded)
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 

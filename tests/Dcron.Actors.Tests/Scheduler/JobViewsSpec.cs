@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Shows_what_a_run_was_given_with_the_job_where_it_is_short_and_with_the_execution_always()
+    public async Task Shows_long_run_overrides_only_in_the_execution_view()
     {
         var partition = await StartAsync();
         Ready(partition);

@@ -23,7 +23,7 @@ public sealed class JournalGapSpec
     private readonly Partition partition = new(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
 
     [Fact]
-    public void Leaves_out_what_builds_on_missing_entries_and_keeps_the_rest()
+    public void After_a_gap_skips_events_of_missing_jobs_and_keeps_the_rest()
     {
         partition.Recover(Entry, followsGap: true);
 
@@ -31,7 +31,7 @@ public sealed class JournalGapSpec
     }
 
     [Fact]
-    public void Refuses_it_in_a_journal_that_lacks_nothing() => Assert.Throws<InvalidOperationException>(() => partition.Recover(Entry));
+    public void Rejects_events_of_missing_jobs_if_the_journal_has_no_gap() => Assert.Throws<InvalidOperationException>(() => partition.Recover(Entry));
 
     private static JobDefinition Job(JobId name) => new() { Name = name, Schedule = ScheduleParser.Parse("* * * * *", null, name), Work = new NoopWork() };
 }

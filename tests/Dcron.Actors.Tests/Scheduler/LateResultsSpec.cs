@@ -40,7 +40,7 @@ public sealed class LateResultsSpec
     private AttemptId Attempt => new(ExecutionId.Scheduled(Job, Due), "n1", 1);
 
     [Fact]
-    public void Names_the_node_the_attempt_and_both_ends_when_what_was_lost_ended_after_all()
+    public void Logs_both_outcomes_when_a_lost_attempt_reports_a_result()
     {
         Round(Due.AddSeconds(1), r => r.Take(Started(Old)));
         Round(Due.AddSeconds(2), r => r.Take(new NodeGone(Old)));
@@ -57,7 +57,7 @@ public sealed class LateResultsSpec
     }
 
     [Fact]
-    public void Knows_it_after_a_takeover_from_the_last_outcomes()
+    public void Recognizes_a_late_result_after_a_failover()
     {
         Round(Due.AddSeconds(1), r => r.Take(Started(Old)));
         Round(Due.AddSeconds(2), r => r.Take(new NodeGone(Old)));
@@ -73,7 +73,7 @@ public sealed class LateResultsSpec
     }
 
     [Fact]
-    public void Says_of_a_result_that_is_only_repeated_no_more_than_a_line_for_debugging()
+    public void Logs_a_duplicate_result_only_at_debug_level()
     {
         Round(Due.AddSeconds(1), r => r.Take(Finished(Old)));
 
@@ -85,7 +85,7 @@ public sealed class LateResultsSpec
     }
 
     [Fact]
-    public void Refuses_the_result_of_an_earlier_process_of_the_node_that_has_the_attempt_now()
+    public void Ignores_a_result_from_an_earlier_incarnation_of_the_owning_node()
     {
         // The old process shuts down gracefully, and the attempt moves to the node's new process.
         Round(Noon.AddSeconds(1), r => r.Take(new NodeGone(Old, Noon)));
@@ -105,7 +105,7 @@ public sealed class LateResultsSpec
     }
 
     [Fact]
-    public void Takes_the_result_from_a_later_process_that_answers_for_the_one_that_had_the_attempt()
+    public void Accepts_a_result_from_the_process_that_adopted_the_attempt()
     {
         Round(Due.AddSeconds(1), r => r.Take(new NodeReady(Node(Young), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Finished, Due)], 0, 1, [Old])));
 
@@ -115,7 +115,7 @@ public sealed class LateResultsSpec
 
     // After a failover the scheduler does not know that the attempt has started, so an edit revokes it. The node then returns with the attempt still running.
     [Fact]
-    public void Takes_from_a_later_process_that_the_work_of_a_revoked_attempt_goes_on()
+    public void Cancels_a_revocation_if_the_adopting_process_reports_the_attempt_as_running()
     {
         Round(Due.AddSeconds(1), r => r.Take(new NodeGone(Old)));
         var edited = partition.Jobs.Find(Job)!.Definition with { Timeout = TimeSpan.FromHours(1) };
@@ -129,7 +129,7 @@ public sealed class LateResultsSpec
     }
 
     [Fact]
-    public void Talks_of_what_a_dead_process_had_to_the_one_that_answers_for_it()
+    public void Routes_orders_for_a_dead_process_to_its_successor()
     {
         Round(Due.AddSeconds(1), r => r.Take(new NodeReady(Node(Young), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
 

@@ -13,7 +13,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
-    public async Task Runs_no_more_at_once_than_a_limit_allows_the_most_urgent_first()
+    public async Task Enforces_the_limit_and_starts_higher_priorities_first()
     {
         var scheduler = await StartAsync(new SlotLimits(2, []));
         for (var i = 0; i < 6; i++) await PutAsync(scheduler, Job($"a{i}") with { Priority = i });
@@ -37,7 +37,7 @@ public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Leaves_jobs_without_the_label_alone()
+    public async Task A_label_limit_does_not_affect_jobs_without_the_label()
     {
         var scheduler = await StartAsync(new SlotLimits(0, [(new JobLabel("pool", "db"), 1)]));
         await PutAsync(scheduler, Job("free"));
@@ -56,7 +56,7 @@ public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task A_new_scheduler_counts_what_runs_and_goes_on_with_who_waits()
+    public async Task Restores_used_slots_and_the_queue_after_a_failover()
     {
         var scheduler = await StartAsync(new SlotLimits(1, []));
         for (var i = 0; i < 3; i++) await PutAsync(scheduler, Job($"a{i}"));

@@ -13,7 +13,7 @@ public sealed class ListedJobsSpec
     [InlineData("a c", "b", 3, false, "a b c", false)]
     [InlineData("a c", "b", 3, true, "a b c", true)]
     [InlineData("", "", 3, false, "", false)]
-    public void The_first_of_all_partitions_are_the_page(string one, string two, int limit, bool more, string page, bool thereIsMore)
+    public void Merges_the_partition_lists_into_one_sorted_page(string one, string two, int limit, bool more, string page, bool thereIsMore)
     {
         var merged = ListedJobs.Merge([Listed(one, more), Listed(two, more: false)], new ListJobs(null, limit));
 
@@ -22,7 +22,7 @@ public sealed class ListedJobsSpec
 
     // A partition with a truncated list may hold more names after the last one that it returned.
     [Fact]
-    public void Of_deleted_jobs_it_goes_as_far_as_every_partition_has_looked()
+    public void A_page_of_deleted_jobs_ends_at_the_last_name_of_a_truncated_list()
     {
         var merged = ListedJobs.Merge([Deleted("a c", more: true), Deleted("b d", more: false)], new ListJobs(null, 10) { Deleted = true });
 

@@ -7,7 +7,7 @@ public sealed class LoadWatchSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Asks_again_and_again_once_somebody_wants_to_know()
+    public void Polls_periodically_once_the_load_is_requested()
     {
         var loads = new LoadWatch();
         Assert.Null(loads.Next);
@@ -23,7 +23,7 @@ public sealed class LoadWatchSpec
     }
 
     [Fact]
-    public void Goes_on_where_the_clock_is_put_back()
+    public void Keeps_polling_if_the_clock_is_set_back()
     {
         var loads = new LoadWatch();
         loads.Want(Noon);
