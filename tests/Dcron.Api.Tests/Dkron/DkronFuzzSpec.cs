@@ -90,7 +90,7 @@ public sealed class DkronFuzzSpec : DkronSpec
                 {
                     foreach (var (name, value) in headers) message.Headers.TryAddWithoutValidation(name, value);
                 });
-                // Only a whole node can leave its cluster, and a request before may have paused submissions.
+                // A 5xx is expected only if an earlier request has paused job submissions.
                 var isMeant = answer.Status < 500 || answer.Text == "New job submissions are currently paused";
                 Assert.True(isMeant, $"{method} {path}{query} was answered by {answer.Status}: {answer.Text}");
             },

@@ -77,7 +77,7 @@ public sealed class DkronParentsSpec : DkronSpec
         Assert.Contains("a -> b -> a", answer.Text, StringComparison.Ordinal);
     }
 
-    // Each note is a header, and clients take only so many.
+    // Each note is a response header, and clients limit the number of headers.
     [Fact]
     public async Task Says_it_of_many_children_in_few_words()
     {

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>As <see cref="DkronWordingSpec"/>, for the refusals of JWTs and client certificates.</summary>
+/// <summary>Like <see cref="DkronWordingSpec"/>, for JWT and client certificate errors.</summary>
 public sealed class DkronSignInWordingSpec
 {
     private const string NoRole = " Ask an administrator, who gives roles in roles.";

@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>What every spec of Dkron's API stands on: a host of its own, and requests byte for byte.</summary>
+/// <summary>Base class for Dkron API specs, with a dedicated host and helpers for raw HTTP requests.</summary>
 public abstract class DkronSpec : ApiSpec
 {
     private protected const string Minimal = """{"name":"backup","schedule":"0 0 3 * * *","executor":"shell","executor_config":{"command":"backup.sh"}}""";
@@ -18,7 +18,7 @@ public abstract class DkronSpec : ApiSpec
 
     private protected Task<Answer> PostAsync(string path, string? body = null) => SendAsync(HttpMethod.Post, path, body);
 
-    /// <summary>With curl's content type, as the examples of Dkron's documentation do it.</summary>
+    /// <summary>Sends the body with curl's default content type, as the examples in Dkron's documentation do.</summary>
     private protected Task<Answer> SendAsync(HttpMethod method, string path, string? body = null) =>
         Host.SendAsync(method, path, body is null ? null : ApiHost.Json(Encoding.UTF8.GetBytes(body), "application/x-www-form-urlencoded"));
 
@@ -31,7 +31,7 @@ public abstract class DkronSpec : ApiSpec
 
     private protected JobDefinition Stored(string name) => Client.Commands.OfType<JobCommand.Put>().Last(put => put.Job.Value == name).Definition;
 
-    /// <summary>A job that a native client defined.</summary>
+    /// <summary>Stores a job as if it had been created through the native API.</summary>
     private protected JobView KeepNative(string name, Func<JobDefinition, JobDefinition>? change = null)
     {
         var id = JobId.Of(name);
@@ -41,7 +41,7 @@ public abstract class DkronSpec : ApiSpec
         return view;
     }
 
-    /// <summary>Somebody else describes the job just before the next command to it is obeyed.</summary>
+    /// <summary>Simulates a concurrent edit: changes the job's description just before its next command.</summary>
     private protected void DescribeMeanwhile(string name, string description) => Client.Overtake = command =>
     {
         if (command.Job.Value != name) return;
@@ -52,7 +52,7 @@ public abstract class DkronSpec : ApiSpec
 
     private protected string DescriptionOf(string name) => Client.Projection.Current.Find(JobId.Of(name))!.Definition.Description;
 
-    /// <summary>Sends these lines as they stand; <c>{host}</c> and <c>{length}</c> are filled in. The connection is closed by the request's own header.</summary>
+    /// <summary>Sends the request verbatim, with <c>{host}</c> and <c>{length}</c> filled in and <c>Connection: close</c> added.</summary>
     private protected async Task<RawAnswer> SendRawAsync(string head, string body = "")
     {
         var address = Host.Http.BaseAddress!;
@@ -70,7 +70,7 @@ public abstract class DkronSpec : ApiSpec
     }
 }
 
-/// <summary>An answer as it came over the wire.</summary>
+/// <summary>An HTTP response parsed directly from the socket.</summary>
 internal sealed record RawAnswer(int Status, Dictionary<string, string> Headers, string Body)
 {
     public JsonElement Json => JsonDocument.Parse(Body).RootElement;

@@ -11,10 +11,7 @@ using Npgsql;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>
-/// As <see cref="DkronWordingSpec"/>, for the store's errors that a 503 quotes. Most cannot be provoked on demand, so the driver's exception is
-/// passed to the store's own, non-public, function that explains it.
-/// </summary>
+/// <summary>Like <see cref="DkronWordingSpec"/>, for the store errors that a 503 quotes. Most cannot be provoked on demand, so the tests pass the driver's exception to the store's non-public method that builds the message.</summary>
 public sealed class DkronStorageWordingSpec : IDisposable
 {
     private const string Setting = "dcron.postgresql.connection-string.";

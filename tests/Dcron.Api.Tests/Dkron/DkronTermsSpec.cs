@@ -5,7 +5,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>Tags, durations, times and command lines in Dkron's terms.</summary>
+/// <summary>Parsing and formatting of Dkron's tags, durations, times and command lines.</summary>
 public sealed class DkronTermsSpec
 {
     [Theory]
