@@ -29,7 +29,7 @@ public sealed class DkronFuzzSpec : DkronSpec
             $"{{\"name\":\"backup\",\"schedule\":{schedule},\"executor\":\"{executor}\",\"executor_config\":{config}{string.Concat(more.Select(m => "," + m))}}}");
 
     [Fact]
-    public async Task Never_answers_a_job_with_a_fault_and_reads_back_what_it_saved_as_the_same()
+    public async Task Saving_any_job_causes_no_server_error_and_saved_jobs_round_trip()
     {
         var saves = 0;
         await Bodies.Seeded().SampleAsync(
@@ -77,7 +77,7 @@ public sealed class DkronFuzzSpec : DkronSpec
         Gen.OneOf(Bodies, Anything).Select(job => $"--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"jobs.json\"\r\n\r\n[{job}]\r\n--b--\r\n"));
 
     [Fact]
-    public async Task Never_answers_any_request_with_a_fault()
+    public async Task No_request_causes_an_unexpected_server_error()
     {
         await CreateAsync(Minimal);
         var requests = Gen.Select(Gen.OneOf("GET", "GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "HEAD"), Paths, Queries, Headers.Array[0, 3], Types, Contents);

@@ -6,7 +6,7 @@ public sealed class DkronGuardSpec : DkronSpec
     [InlineData("http://localhost:3000")]
     [InlineData("http://127.0.0.1:9000")]
     [InlineData("https://[::1]:9000")]
-    public async Task Lets_pages_of_this_machine_call_a_loopback_node(string origin)
+    public async Task A_loopback_node_allows_localhost_origins(string origin)
     {
         var answer = await AskAsync(Host, origin);
 
@@ -17,7 +17,7 @@ public sealed class DkronGuardSpec : DkronSpec
     [InlineData("http://attacker.example")]
     [InlineData("http://localhost.attacker.example")]
     [InlineData("null")]
-    public async Task Refuses_pages_of_other_sites_and_says_how_to_admit_them(string origin)
+    public async Task Rejects_other_origins_and_names_the_setting_that_allows_them(string origin)
     {
         var answer = await AskAsync(Host, origin);
 
@@ -26,7 +26,7 @@ public sealed class DkronGuardSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Lets_no_form_of_a_foreign_page_create_a_job()
+    public async Task A_cross_site_form_post_cannot_create_a_job()
     {
         await SendRawAsync(
             """
@@ -43,7 +43,7 @@ public sealed class DkronGuardSpec : DkronSpec
     [Theory]
     [InlineData("https://ui.example.org", "https://ui.example.org")]
     [InlineData("*", "http://anywhere.example")]
-    public async Task Lets_pages_of_configured_origins(string configured, string origin)
+    public async Task Allows_configured_origins(string configured, string origin)
     {
         await using var open = await ApiHost.StartAsync(settings: null, configured);
 
@@ -51,7 +51,7 @@ public sealed class DkronGuardSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Answers_the_question_that_browsers_ask_before()
+    public async Task Responds_to_a_CORS_preflight_request()
     {
         var answer = await SendRawAsync(
             """
@@ -67,7 +67,7 @@ public sealed class DkronGuardSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Refuses_names_that_may_have_been_rebound()
+    public async Task Rejects_unknown_host_names_to_prevent_DNS_rebinding()
     {
         var answer = await SendRawAsync("GET /v1/jobs HTTP/1.1\nHost: attacker.example");
 
@@ -75,7 +75,7 @@ public sealed class DkronGuardSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Sends_no_headers_of_CORS_to_programs() => Assert.False((await GetAsync("/v1/jobs")).Headers.Contains("Access-Control-Allow-Origin"));
+    public async Task Omits_CORS_headers_for_requests_without_an_origin() => Assert.False((await GetAsync("/v1/jobs")).Headers.Contains("Access-Control-Allow-Origin"));
 
     private static Task<Answer> AskAsync(ApiHost host, string origin) =>
         host.SendAsync(HttpMethod.Get, "/v1/jobs", content: null, request => request.Headers.TryAddWithoutValidation("Origin", origin));

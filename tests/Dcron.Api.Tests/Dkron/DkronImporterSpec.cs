@@ -12,7 +12,7 @@ public sealed class DkronImporterSpec
     public DkronImporterSpec() => move = new DkronImporter(new DkronJobs(here.Guarded(), here.Projection, here.Tokens.Clock), here.Anybody());
 
     [Fact]
-    public async Task Copies_paused_what_a_running_dkron_has_parents_first()
+    public async Task Imports_jobs_from_a_running_Dkron_paused_and_parents_first()
     {
         await using var there = await ApiHost.StartAsync();
         await there.SendAsync(HttpMethod.Post, "/v1/jobs", """{"name":"z-parent","schedule":"@every 1h","executor":"shell","executor_config":{"command":"date"}}""");
@@ -31,7 +31,7 @@ public sealed class DkronImporterSpec
     }
 
     [Fact]
-    public async Task Says_where_there_is_no_dkron()
+    public async Task Reports_an_invalid_wrong_or_unreachable_Dkron_URL()
     {
         await using var there = await ApiHost.StartAsync();
 

@@ -11,7 +11,7 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronJobsApiSpec : DkronSpec
 {
     [Fact]
-    public async Task Creates_a_job_and_answers_it_with_every_field_in_the_order_of_Dkron()
+    public async Task Creating_a_job_returns_every_field_in_Dkron_order()
     {
         var answer = await PostAsync("/v1/jobs", Minimal);
 
@@ -27,7 +27,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Reads_empty_processors_as_an_object()
+    public async Task Returns_empty_processors_as_an_empty_object()
     {
         await CreateAsync(Minimal);
 
@@ -39,7 +39,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("POST", "/v1/jobs/")]
     [InlineData("PATCH", "/v1/jobs")]
     [InlineData("PUT", "/v1/jobs/anything")]
-    public async Task Answers_each_way_to_save_by_201_with_the_address_of_the_job_in_the_body(string method, string path)
+    public async Task Every_save_route_returns_201_with_the_location_of_the_job(string method, string path)
     {
         var answer = await SendAsync(HttpMethod.Parse(method), path, Minimal);
 
@@ -55,7 +55,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("""{"name":"a","schedule":"@daily","concurrency":"never"}""", "invalid concurrency policy value, use \"allow\" or \"forbid\"")]
     [InlineData("""{"name":"a","schedule":"@daily","timezone":"Not/Valid"}""", "unknown time zone Not/Valid")]
     [InlineData("""{"name":"a","schedule":"@daily","executor":"shell","executor_config":{"command":"x","timeout":"soon"}}""", "Error parsing job timeout value")]
-    public async Task Refuses_a_job_that_is_not_valid_in_the_words_of_Dkron(string body, string message)
+    public async Task Rejects_an_invalid_job_with_the_Dkron_error_message(string body, string message)
     {
         var answer = await PostAsync("/v1/jobs", body);
 
@@ -74,7 +74,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("""{"name":"a","tags":[]}""", "Unable to parse payload: json: cannot unmarshal array into Go struct field Job.tags of type map[string]string.")]
     [InlineData("""{"name":"a","concurrency":false}""", "Unable to parse payload: json: cannot unmarshal bool into Go struct field Job.concurrency of type string.")]
     [InlineData("""[]""", "Unable to parse payload: json: cannot unmarshal array into Go value of type dkron.Job.")]
-    public async Task Refuses_a_body_that_cannot_be_read(string body, string text)
+    public async Task Rejects_an_unparsable_body(string body, string text)
     {
         var answer = await PostAsync("/v1/jobs", body);
 
@@ -90,7 +90,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Theory]
     [InlineData("2026-12-24T18:30:00Z", "2026-12-24T18:30:00Z")]
     [InlineData("2026-11-01T00:00:00Z", "2026-11-25T03:00:00Z")]
-    public async Task Shows_the_start_of_a_job_that_has_not_begun_as_its_next_time(string start, string next)
+    public async Task Shows_a_future_start_time_as_the_next_run_time(string start, string next)
     {
         await CreateAsync(Minimal.Replace("{\"name\"", $"{{\"starts_at\":\"{start}\",\"name\"", StringComparison.Ordinal));
 
@@ -98,7 +98,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Reads_names_in_any_case_nulls_as_absent_the_last_of_two_and_nothing_behind_the_first_value()
+    public async Task Tolerates_mixed_case_nulls_duplicate_fields_and_trailing_text()
     {
         var job = await CreateAsync("""
             {"Name":"first","NAME":"backup","Schedule":"@daily","owner":null,"retries":null,"tags":null,"processors":null,"parent_job":null,"disabled":null,
@@ -111,7 +111,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Answers_a_missing_parent_by_404_and_its_text()
+    public async Task Returns_404_with_a_message_for_a_missing_parent()
     {
         var answer = await PostAsync("/v1/jobs", """{"name":"child","parent_job":"nobody","executor":"shell","executor_config":{"command":"x"}}""");
 
@@ -127,7 +127,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("GET", "/v1/jobs/NoJobHasThisName")]
     [InlineData("GET", "/v1/jobs/nobody/executions")]
     [InlineData("GET", "/v1/jobs/nobody/executions/1-a")]
-    public async Task Answers_an_unknown_job_by_an_empty_404(string method, string path)
+    public async Task Returns_an_empty_404_for_an_unknown_job(string method, string path)
     {
         var answer = await SendAsync(HttpMethod.Parse(method), path);
 
@@ -138,7 +138,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Theory]
     [InlineData("/v1/jobs/backup")]
     [InlineData("/v1/jobs/backup/run")]
-    public async Task Runs_a_job_at_once_and_answers_200(string path)
+    public async Task Runs_a_job_immediately_and_returns_200(string path)
     {
         await CreateAsync(Minimal);
         var answer = await PostAsync(path);
@@ -149,7 +149,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Keeps_nobody_waiting_while_the_history_is_slow()
+    public async Task A_slow_history_does_not_block_the_run_response()
     {
         await CreateAsync(Minimal);
         Client.KeepsExecutionsBack = true;
@@ -169,14 +169,14 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("?runoncreate=1")]
     [InlineData("?runoncreate=false")]
     [InlineData("?runoncreate")]
-    public async Task Runs_a_new_job_whatever_runoncreate_says(string query)
+    public async Task Runs_a_new_job_for_any_value_of_runoncreate(string query)
     {
         Assert.Equal(201, (await PostAsync("/v1/jobs" + query, Minimal)).Status);
         Assert.Single(Client.Commands.OfType<JobCommand.Run>());
     }
 
     [Fact]
-    public async Task Says_why_a_job_cannot_run()
+    public async Task Returns_the_reason_when_a_job_cannot_run()
     {
         await CreateAsync(Minimal);
         Client.Reply = new JobReply.Refused("no eligible node: no executor is up");
@@ -198,7 +198,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Undoes_nothing_that_somebody_else_changes_while_it_toggles()
+    public async Task Toggling_preserves_a_concurrent_edit()
     {
         await CreateAsync(Minimal);
         foreach (var disabled in new[] { true, false })
@@ -211,7 +211,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Makes_up_for_nothing_when_a_job_is_enabled()
+    public async Task Enabling_a_job_skips_missed_runs()
     {
         await CreateAsync(Minimal.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
         Client.Commands.Clear();
@@ -227,7 +227,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("/v1/jobs/backup/toggle", null)]
     [InlineData("/api/jobs/backup/run", null)]
     [InlineData("/api/ops", """{"line": "dcron run backup"}""")]
-    public async Task Invites_no_retry_of_a_request_that_could_act_twice(string path, string? body)
+    public async Task Does_not_suggest_retrying_a_non_idempotent_request(string path, string? body)
     {
         await CreateAsync(Minimal);
         Client.Overtake = _ => throw new SchedulerUnavailableException("No scheduler responded. It is safe to retry.");
@@ -240,7 +240,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Gives_a_new_disabled_job_no_due_time_before_it_is_paused()
+    public async Task A_new_disabled_job_has_no_due_time_until_it_is_paused()
     {
         var job = await CreateAsync(Minimal.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
 
@@ -261,7 +261,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Answers_503_without_a_scheduler()
+    public async Task Returns_503_without_a_scheduler()
     {
         Client.Fault = new SchedulerUnavailableException("no scheduler");
 
@@ -275,7 +275,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Keeps_what_only_native_clients_can_say()
+    public async Task An_edit_preserves_fields_that_only_the_native_API_has()
     {
         KeepNative("native", job => job with
         {
@@ -295,7 +295,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Shows_counters_and_dates_and_lets_them_only_grow()
+    public async Task Saving_a_job_only_advances_its_counters_and_timestamps()
     {
         await CreateAsync(Minimal);
         var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
@@ -311,7 +311,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Only_looks_when_asked_for_a_dry_run()
+    public async Task A_dry_run_returns_notes_and_changes_nothing()
     {
         var answer = await PostAsync("/v1/jobs?dryrun", """{"name":"a","schedule":"@every 1m","executor":"kafka","executor_config":{"topic":"x"},"parent_job":"nobody"}""");
 

@@ -5,7 +5,7 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronListSpec : DkronSpec
 {
     [Fact]
-    public async Task Answers_no_jobs_by_an_empty_array()
+    public async Task Returns_an_empty_array_when_there_are_no_jobs()
     {
         var answer = await GetAsync("/v1/jobs");
 
@@ -18,7 +18,7 @@ public sealed class DkronListSpec : DkronSpec
     [InlineData("""{"schedule":"@every 99999999999999999999h"}""")]
     [InlineData("""{"executor":"shell","executor_config":{"command":"x","timeout":"99999999999999999999h"}}""")]
     [InlineData("""{"executor":"http","executor_config":{"method":"GET","url":"http://x","headers":"[null]"}}""")]
-    public async Task Shows_a_job_though_what_it_carries_for_Dkron_means_nothing(string carried)
+    public async Task Lists_a_job_whose_stored_Dkron_data_is_invalid(string carried)
     {
         KeepNative("odd", job => job with { Foreign = job.Foreign.Add("dkron", carried) });
 
@@ -26,7 +26,7 @@ public sealed class DkronListSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Asks_nothing_of_the_schedule_of_a_quarantined_job()
+    public async Task Does_not_evaluate_the_schedule_of_a_quarantined_job()
     {
         Client.Keep(KeepNative("bad") with { Fault = "its schedule throws", Next = [] });
 
@@ -55,7 +55,7 @@ public sealed class DkronListSpec : DkronSpec
     [InlineData("?metadata[]=cron", "alpha,beta,gamma", 3)]
     [InlineData("?_sort=success_count&_order=DESC&_end=1", "gamma", 3)]
     [InlineData("?_sort=schedule", "gamma,alpha,beta", 3)]
-    public async Task Filters_sorts_and_slices(string query, string names, int total)
+    public async Task Filters_sorts_and_paginates_jobs(string query, string names, int total)
     {
         await FillAsync();
         var answer = await GetAsync("/v1/jobs" + query);
@@ -66,7 +66,7 @@ public sealed class DkronListSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Names_the_orders_that_there_are()
+    public async Task Rejects_an_unknown_sort_field_and_lists_the_valid_ones()
     {
         var answer = await GetAsync("/v1/jobs?_sort=colour");
 
@@ -77,7 +77,7 @@ public sealed class DkronListSpec : DkronSpec
     [Theory]
     [InlineData("?pretty")]
     [InlineData("?pretty=false")]
-    public async Task Indents_by_four_spaces_when_asked_to_be_pretty(string query)
+    public async Task The_pretty_parameter_indents_by_four_spaces(string query)
     {
         await CreateAsync(Minimal);
 
@@ -85,7 +85,7 @@ public sealed class DkronListSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Escapes_as_Go_does_and_leaves_other_scripts_legible()
+    public async Task Escapes_HTML_characters_like_Go_and_leaves_non_ASCII_text_unescaped()
     {
         await CreateAsync("""{"name":"größe","schedule":"@daily","executor":"shell","executor_config":{"command":"a && b <c >d é"}}""");
         var text = (await GetAsync("/v1/jobs/gr%C3%B6%C3%9Fe")).Text;

@@ -5,11 +5,11 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronMembersSpec : DkronSpec
 {
     [Fact]
-    public async Task Is_healthy_without_a_name() =>
+    public async Task Health_reports_healthy_without_the_X_Whom_header() =>
         Assert.Equal((200, """{"leader":true,"status":"healthy"}""", false), await AskHealthAsync());
 
     [Fact]
-    public async Task Is_healthy_but_no_leader_without_a_scheduler()
+    public async Task Health_reports_healthy_and_not_leader_without_a_scheduler()
     {
         Client.Fault = new SchedulerUnavailableException("no scheduler");
 
@@ -42,7 +42,7 @@ public sealed class DkronMembersSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Lists_members_with_ids_that_stay()
+    public async Task Lists_members_with_stable_ids()
     {
         var (first, second) = (await GetAsync("/v1/members?_end=10&_order=ASC&_sort=id&_start=0"), await GetAsync("/v1/members"));
 
@@ -64,7 +64,7 @@ public sealed class DkronMembersSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Knows_whether_it_leads()
+    public async Task Reports_whether_the_node_is_the_leader()
     {
         var leads = await GetAsync("/v1/isleader");
         Client.Fault = new SchedulerUnavailableException("no scheduler");
@@ -83,7 +83,7 @@ public sealed class DkronMembersSpec : DkronSpec
     [InlineData("DELETE", "/v1/members")]
     [InlineData("GET", "/v1/jobs/a/b/c/d")]
     [InlineData("HEAD", "/v1/jobs")]
-    public async Task Answers_what_has_no_route_by_404(string method, string path)
+    public async Task Returns_404_for_an_unknown_route(string method, string path)
     {
         var answer = await SendAsync(HttpMethod.Parse(method), path);
 
@@ -93,14 +93,14 @@ public sealed class DkronMembersSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Shows_its_variables() =>
+    public async Task Serves_debug_variables() =>
         Assert.Equal(("a", 1), ((await GetAsync("/debug/vars")).Json.GetProperty("node").GetString(), (await GetAsync("/debug/vars")).Json.GetProperty("scheduler_started").GetInt32()));
 
     [Theory]
     [InlineData("/ui")]
     [InlineData("/ui/")]
     [InlineData("/ui/index.html")]
-    public async Task Sends_those_who_look_for_the_pages_of_Dkron_to_its_own(string path)
+    public async Task Redirects_Dkron_UI_paths_to_the_web_UI(string path)
     {
         var answer = await SendRawAsync($"GET {path} HTTP/1.1\nHost: {{host}}\nAccept: text/html");
 
@@ -108,7 +108,7 @@ public sealed class DkronMembersSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Leaves_the_native_API_alone()
+    public async Task Does_not_affect_native_API_routes()
     {
         (await GetAsync("/api/nothing")).AssertProblem(404, "path-not-found");
         Assert.Equal(200, (await GetAsync("/health/live")).Status);

@@ -24,7 +24,7 @@ public sealed class DkronNativeFieldsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Keeps_a_cooldown_and_refuses_an_edit_that_would_void_it()
+    public async Task Keeps_a_cooldown_and_rejects_an_edit_that_conflicts_with_it()
     {
         KeepNative("sync", job => job with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromMinutes(10) });
 
@@ -50,7 +50,7 @@ public sealed class DkronNativeFieldsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Keeps_a_request_from_sharing_connections_when_it_is_edited()
+    public async Task Keeps_the_new_connection_option_of_an_HTTP_job()
     {
         KeepNative("call", job => job with { Work = new HttpWork { Url = "https://example.org", NewConnection = true } });
 

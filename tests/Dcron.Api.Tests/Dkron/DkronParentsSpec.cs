@@ -7,7 +7,7 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronParentsSpec : DkronSpec
 {
     [Fact]
-    public async Task Keeps_children_with_their_parent_until_they_move_or_go()
+    public async Task A_parent_cannot_be_deleted_until_its_children_are_moved_or_deleted()
     {
         await CreateAsync(Minimal);
         await CreateAsync(Minimal.Replace("backup", "other", StringComparison.Ordinal));
@@ -26,7 +26,7 @@ public sealed class DkronParentsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Undoes_nothing_that_somebody_else_changes_while_a_child_leaves_its_parent()
+    public async Task Deleting_a_child_preserves_a_concurrent_edit_of_its_parent()
     {
         await CreateAsync(Minimal.Replace("{\"name\"", "{\"dependent_jobs\":[\"child\"],\"name\"", StringComparison.Ordinal));
         await CreateAsync("""{"name":"child","parent_job":"backup","executor":"shell","executor_config":{"command":"x"}}""");
@@ -51,7 +51,7 @@ public sealed class DkronParentsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Leaves_parents_that_Dkron_cannot_say_as_they_are()
+    public async Task Preserves_dependencies_that_Dkron_cannot_express()
     {
         await CreateAsync(Minimal);
         var after = new AfterSchedule([JobId.Of("backup"), JobId.Of("other")], AfterOn.Done, AfterJoin.Any);
@@ -67,7 +67,7 @@ public sealed class DkronParentsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Answers_a_circle_of_parents_by_400()
+    public async Task Returns_400_for_a_dependency_cycle()
     {
         Client.Reply = new JobReply.Refused("after: 'a' would run after itself: a -> b -> a");
 
@@ -79,7 +79,7 @@ public sealed class DkronParentsSpec : DkronSpec
 
     // Each note is a response header, and clients limit the number of headers.
     [Fact]
-    public async Task Says_it_of_many_children_in_few_words()
+    public async Task Summarizes_the_notes_for_a_long_list_of_children()
     {
         var children = string.Join(',', Enumerable.Range(1, 500).Select(i => $"\"child-{i}\""));
         var answer = await PostAsync("/v1/jobs", Minimal.Replace("{\"name\"", $"{{\"dependent_jobs\":[{children}],\"name\"", StringComparison.Ordinal));
@@ -89,7 +89,7 @@ public sealed class DkronParentsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Keeps_a_list_of_children_in_its_order_and_says_what_makes_them_children()
+    public async Task Preserves_the_order_of_dependent_jobs_and_notes_that_parent_job_is_required()
     {
         var answer = await PostAsync("/v1/jobs", Minimal.Replace("{\"name\"", "{\"dependent_jobs\":[\"x\",\"b\"],\"name\"", StringComparison.Ordinal));
         Assert.Contains("dependent_jobs: x runs after this job once it names it", string.Join(' ', answer.Headers.GetValues("X-Dcron-Note")), StringComparison.Ordinal);

@@ -12,7 +12,7 @@ public sealed class DkronProcessorsSpec : DkronSpec
     [InlineData("""{"files":{"forward":"true","log_dir":"/srv/logs"}}""", "File /srv/logs True")]
     [InlineData("""{"files":null}""", "File /var/log/dkron False")]
     [InlineData("""{"files":{"log_dir":"relative"},"slack":{"team":"x"}}""", "")]
-    public async Task Run_as_copies_of_the_output_and_read_back_as_they_were_sent(string processors, string copies)
+    public async Task Processors_map_to_output_copies_and_round_trip(string processors, string copies)
     {
         var saved = await CreateAsync(Minimal.Replace("{\"name\"", $"{{\"processors\":{processors},\"name\"", StringComparison.Ordinal));
 
@@ -21,7 +21,7 @@ public sealed class DkronProcessorsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Show_copies_of_a_native_client_and_leave_them_as_they_are()
+    public async Task Native_output_copies_appear_as_processors_and_survive_an_edit()
     {
         KeepNative("native", job => job with { CopyOutput = [new OutputCopy(OutputPlace.File, "/a"), new OutputCopy(OutputPlace.File, "/b", InHistory: false), new OutputCopy(OutputPlace.Syslog)] });
         var shown = (await GetAsync("/v1/jobs/native")).Json;
@@ -32,7 +32,7 @@ public sealed class DkronProcessorsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Follow_what_a_native_client_changes_and_keep_those_that_Dcron_does_not_have()
+    public async Task Processors_reflect_native_edits_and_unsupported_ones_are_kept()
     {
         await CreateAsync(Minimal.Replace("{\"name\"", "{\"processors\":{\"log\":{\"forward\":\"true\"},\"slack\":{\"team\":\"x\"}},\"name\"", StringComparison.Ordinal));
         var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;

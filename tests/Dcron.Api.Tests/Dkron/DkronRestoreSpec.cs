@@ -7,7 +7,7 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronRestoreSpec : DkronSpec
 {
     [Fact]
-    public async Task Restores_what_the_list_of_jobs_gave()
+    public async Task Restores_jobs_from_the_output_of_the_job_list()
     {
         await CreateAsync(Minimal);
         await CreateAsync("""{"name":"a-child","parent_job":"backup","executor":"shell","executor_config":{"command":"x"},"displayname":"Child"}""");
@@ -23,7 +23,7 @@ public sealed class DkronRestoreSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Takes_what_curl_sends()
+    public async Task Accepts_a_multipart_upload_from_curl()
     {
         var answer = await SendRawAsync(
             """
@@ -47,7 +47,7 @@ public sealed class DkronRestoreSpec : DkronSpec
     [InlineData("file", """[{"name":"a","\ud800":1}]""", 400)]
     [InlineData("file", """[{"name":"BAD","schedule":"@daily"}]""", 400)]
     [InlineData("file", """[{"name":"a","parent_job":"nobody"}]""", 400)]
-    public async Task Refuses_without_a_body_what_cannot_be_restored(string field, string file, int status)
+    public async Task Rejects_an_invalid_backup_with_an_empty_response(string field, string file, int status)
     {
         var answer = await Host.SendAsync(HttpMethod.Post, "/v1/restore", Form(field, file));
 
@@ -56,7 +56,7 @@ public sealed class DkronRestoreSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Needs_a_form() => Assert.Equal(404, (await PostAsync("/v1/restore", "[]")).Status);
+    public async Task Returns_404_for_a_body_that_is_not_a_form() => Assert.Equal(404, (await PostAsync("/v1/restore", "[]")).Status);
 
     private static MultipartFormDataContent Form(string field, string file) => new() { { new ByteArrayContent(Encoding.UTF8.GetBytes(file)), field, "backup.json" } };
 }

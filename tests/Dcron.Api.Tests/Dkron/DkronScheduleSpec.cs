@@ -31,7 +31,7 @@ public sealed class DkronScheduleSpec
     [InlineData("@every 2500ms", "@every 2s")]
     [InlineData("@at 2030-01-02T03:04:05Z", "@at 2030-01-02T03:04:05Z")]
     [InlineData("@at 2030-01-02T03:04:05+06:00", "@at 2030-01-01T21:04:05Z")]
-    public void Says_the_same_in_the_words_of_Dcron(string text, string native)
+    public void Converts_a_Dkron_schedule_to_native_syntax(string text, string native)
     {
         Assert.Equal(native, DkronSchedule.Read(text, "", Job, parent: "").Text);
     }
@@ -39,7 +39,7 @@ public sealed class DkronScheduleSpec
     [Theory]
     [InlineData("TZ=Europe/Madrid 0 0 1 * ~ *", "0 0 1 * 7 *", "Europe/Madrid")]
     [InlineData("CRON_TZ=Asia/Tokyo @daily", "@daily", "Asia/Tokyo")]
-    public void Takes_the_zone_that_the_text_names(string text, string native, string zone)
+    public void A_time_zone_prefix_overrides_the_time_zone_field(string text, string native, string zone)
     {
         var schedule = DkronSchedule.Read(text, "America/New_York", Job, parent: "");
 
@@ -63,7 +63,7 @@ public sealed class DkronScheduleSpec
     [InlineData("@every x", "failed to parse duration @every x")]
     [InlineData("@at tomorrow", "failed to parse date @at tomorrow: parsing time")]
     [InlineData("0 0 0 30 2 *", "never due")]
-    public void Refuses_what_Dkron_refuses_and_what_is_never_due(string text, string message)
+    public void Rejects_schedules_that_are_invalid_in_Dkron_or_never_due(string text, string message)
     {
         var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(text, "", Job, parent: ""));
 
@@ -72,7 +72,7 @@ public sealed class DkronScheduleSpec
     }
 
     [Fact]
-    public void Refuses_a_zone_that_differs_from_node_to_node()
+    public void Rejects_the_Local_time_zone()
     {
         var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read("@daily", "Local", Job, parent: ""));
 
@@ -82,13 +82,13 @@ public sealed class DkronScheduleSpec
     [Theory]
     [InlineData("")]
     [InlineData("0 0 3 * * *")]
-    public void Never_lets_a_child_start_by_a_schedule(string text)
+    public void Ignores_the_schedule_of_a_child_job(string text)
     {
         Assert.Equal("after parent", DkronSchedule.Read(text, "", Job, parent: "parent").Text);
     }
 
     [Fact]
-    public void Fires_at_each_second_that_the_fields_of_Dkron_name()
+    public void Fires_at_exactly_the_seconds_that_the_Dkron_expression_matches()
     {
         var second = Gen.Int[0, 59];
         var item = Gen.OneOf(Gen.Const("*"), Gen.Const("?"), second.Select(s => s.ToString()), Gen.Select(second, Gen.Int[1, 70], (s, step) => $"{s}/{step}"), Gen.Int[1, 70].Select(step => $"*/{step}"));

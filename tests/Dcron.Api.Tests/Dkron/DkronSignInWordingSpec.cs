@@ -28,7 +28,7 @@ public sealed class DkronSignInWordingSpec
     [InlineData("""{"groups": ["guests"]}""", "'u1' has no role in this cluster: the claim 'groups' has guests." + NoRole)]
     [InlineData("rotated", "The JWT is not signed by the provider of this cluster (dcron.auth.oidc.issuer). Ask that one for a new one.")]
     [InlineData("cut", "The JWT cannot be read: it is cut, damaged or encrypted. Send the whole of one that is only signed.")]
-    public async Task Bad_JWT(string how, string released)
+    public async Task Keeps_the_released_message_for_an_invalid_JWT(string how, string released)
     {
         await using var scripted = new ScriptedProvider();
         await scripted.StartAsync();
@@ -47,7 +47,7 @@ public sealed class DkronSignInWordingSpec
     }
 
     [Fact]
-    public async Task Unusable_identity_provider()
+    public async Task Keeps_the_released_message_for_an_unusable_identity_provider()
     {
         await using var scripted = new ScriptedProvider();
         await scripted.StartAsync();
@@ -69,7 +69,7 @@ public sealed class DkronSignInWordingSpec
     [InlineData("foreign", "its certificate is of another authority (People)")]
     [InlineData("expired", "the certificate of eve expired at END, and this machine's clock says NOW")]
     [InlineData("server", "a person's certificate must have the extended key usage clientAuth, and not serverAuth as that of a node has")]
-    public async Task Bad_client_certificate(string how, string released)
+    public async Task Keeps_the_released_message_for_an_invalid_client_certificate(string how, string released)
     {
         var (people, now) = (new PeopleAuthority(), TimeProvider.System.GetUtcNow());
         using var certificate = (how == "foreign" ? new PeopleAuthority() : people).Issue("CN=eve", days: how == "expired" ? -1 : 1, serves: how == "server");

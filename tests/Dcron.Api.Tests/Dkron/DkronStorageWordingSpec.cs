@@ -84,7 +84,7 @@ public sealed class DkronStorageWordingSpec : IDisposable
     }
 
     [Fact]
-    public async Task Audit_log()
+    public async Task Keeps_the_released_message_for_an_audit_log_error()
     {
         var missing = Path.Combine(directory, "missing");
         await using var audit = SqlAuditStore.OnSqlite(missing);

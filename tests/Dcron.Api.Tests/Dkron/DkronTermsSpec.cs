@@ -24,7 +24,7 @@ public sealed class DkronTermsSpec
     }
 
     [Fact]
-    public void Takes_a_tag_literally_that_some_node_has()
+    public void Keeps_a_built_in_Dkron_tag_if_a_node_has_it()
     {
         Assert.Equal(new Target(Map("dc=dc1"), 1), DkronTags.Read(Map("dc=dc1:1"), known: tag => tag == "dc"));
     }
@@ -33,7 +33,7 @@ public sealed class DkronTermsSpec
     [InlineData("a=x:y")]
     [InlineData("a=x:0")]
     [InlineData("a=x:-1")]
-    public void Refuses_a_count_that_would_choose_no_node(string tags)
+    public void Rejects_a_node_count_that_selects_no_node(string tags)
     {
         Assert.Contains("never run", Assert.Throws<DkronRefusal>(() => DkronTags.Read(Map(tags), known: _ => false)).Message, StringComparison.Ordinal);
     }
@@ -45,7 +45,7 @@ public sealed class DkronTermsSpec
     [InlineData("300ms", 300)]
     [InlineData("2500us", 2.5)]
     [InlineData("0", 0)]
-    public void Reads_durations_of_Go(string text, double milliseconds)
+    public void Parses_Go_durations(string text, double milliseconds)
     {
         Assert.True(GoDuration.TryParse(text, out var duration));
         Assert.Equal(milliseconds, duration.TotalMilliseconds);
@@ -59,13 +59,13 @@ public sealed class DkronTermsSpec
     [InlineData("1..5s")]
     [InlineData("9999999h9999999h9999999h")]
     [InlineData("99999999999999999999h")]
-    public void Refuses_what_is_no_duration_of_Go(string text) => Assert.False(GoDuration.TryParse(text, out _));
+    public void Rejects_invalid_Go_durations(string text) => Assert.False(GoDuration.TryParse(text, out _));
 
     [Theory]
     [InlineData(90_000, "1m30s")]
     [InlineData(3600_000, "1h0m0s")]
     [InlineData(1500, "1.5s")]
-    public void Writes_durations_that_it_reads(int milliseconds, string text)
+    public void Formatted_durations_round_trip(int milliseconds, string text)
     {
         Assert.Equal(text, GoDuration.Format(TimeSpan.FromMilliseconds(milliseconds)));
         Assert.True(GoDuration.TryParse(text, out var read));
@@ -77,14 +77,14 @@ public sealed class DkronTermsSpec
     [InlineData("2025-12-19T09:09:00+01:00", "2025-12-19T08:09:00Z")]
     [InlineData("2025-12-19T09:09", "2025-12-19T09:09:00Z")]
     [InlineData("2025-12-19T02:15:01.204811789Z", "2025-12-19T02:15:01.2048117Z")]
-    public void Reads_times_of_Go_and_of_forms(string text, string written)
+    public void Parses_Go_and_HTML_form_timestamps(string text, string written)
     {
         Assert.True(GoTime.TryParseLoosely(text, out var time));
         Assert.Equal(written, GoTime.Format(time!.Value));
     }
 
     [Fact]
-    public void Reads_the_zero_time_as_none()
+    public void Parses_the_Go_zero_time_as_null()
     {
         Assert.True(GoTime.TryParse(GoTime.Zero, out var time));
         Assert.Null(time);
@@ -124,7 +124,7 @@ public sealed class DkronTermsSpec
     public void Refuses_a_command_that_cannot_be_split(string line) => Assert.Throws<FormatException>(() => ShellWords.Split(line, out _));
 
     [Fact]
-    public void Joins_words_so_that_they_split_again()
+    public void Joined_arguments_round_trip_through_splitting()
     {
         string[] words = ["a", "", "b c", "it's", "$x", "d\"e", "f|g"];
 

@@ -49,7 +49,7 @@ public sealed class DkronWordingSpec : DkronSpec
         Assert.Equal($"Job validation failed: {released}.", (await PostAsync("/v1/jobs", Job(members))).Text);
 
     [Fact]
-    public async Task Invalid_job_with_too_many_labels_or_a_control_character()
+    public async Task Keeps_the_released_message_for_too_many_labels_or_a_control_character()
     {
         var labels = string.Join(',', Enumerable.Range(0, 201).Select(i => $"\"l{i}\": \"v\""));
 
@@ -62,7 +62,7 @@ public sealed class DkronWordingSpec : DkronSpec
     [Theory]
     [InlineData(null, "{}", "inputs[0].default is missing, and nobody can be asked when the job runs by itself; give one, or the schedule @manually")]
     [InlineData("eu", """{"executor": "noop"}""", "inputs are variables of a process, and noop work has none")]
-    public Task Invalid_edit_of_a_job_with_inputs(string? value, string members, string released)
+    public Task Keeps_the_released_message_for_an_invalid_edit_of_a_job_with_inputs(string? value, string members, string released)
     {
         KeepNative("backup", job => job with { Inputs = [new JobInput("region", InputKind.Text) { Default = value }] });
         return Invalid_job(members, released);
@@ -78,7 +78,7 @@ public sealed class DkronWordingSpec : DkronSpec
         "Nothing was changed because the request could not be audited; it is safe to retry. The audit log is unavailable: no scheduler node responded.",
         "Nothing was changed, since it could not be recorded; it is safe to repeat it. The audit is out of reach: no scheduler node answered.")]
     [InlineData("The history did not respond: no scheduler node is up", "The history did not answer: no node with role scheduler is up")]
-    public async Task Unavailable_scheduler(string current, string released)
+    public async Task Keeps_the_released_message_for_an_unavailable_scheduler(string current, string released)
     {
         Client.Fault = new SchedulerUnavailableException(current);
 
@@ -86,7 +86,7 @@ public sealed class DkronWordingSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Note_of_a_refused_restore()
+    public async Task Keeps_the_released_note_for_a_rejected_restore()
     {
         using var form = new MultipartFormDataContent { { new StringContent($"[{Job("""{"schedule": "0 0 0 30 2 *"}""")}]"), "file", "backup.json" } };
 
@@ -96,7 +96,7 @@ public sealed class DkronWordingSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Foreign_host() => Assert.Equal(
+    public async Task Keeps_the_released_message_for_an_unknown_host_name() => Assert.Equal(
         "This node does not answer to the host name 'other.example'. Use its IP address or localhost; where a proxy before it passes the name on, "
         + "put the proxy's address into dcron.http.public-url.",
         (await SendRawAsync("GET /v1/jobs HTTP/1.1\nHost: other.example")).Body);
@@ -112,7 +112,7 @@ public sealed class DkronWordingSpec : DkronSpec
     [InlineData("revoked", "The token 'ci' was revoked at 2026-11-24T07:00:00Z. Have a new one made: dcron token create NAME --role viewer")]
     [InlineData("expired", "The token 'ci' expired at 2026-11-24T08:00:00Z; by this node's clock it is 2026-11-25T07:00:00Z. "
         + "Have a new one made: dcron token create NAME --role viewer")]
-    public async Task Bad_token(string how, string released)
+    public async Task Keeps_the_released_message_for_an_invalid_token(string how, string released)
     {
         await using var host = await AuthenticatingAsync(Role.Viewer);
         if (how == "expired") host.Client.Tokens.Clock.Advance(TimeSpan.FromDays(1));
@@ -136,7 +136,7 @@ public sealed class DkronWordingSpec : DkronSpec
     [Theory]
     [InlineData(null, "What 'ci' has signed in with has expired. Sign in again.")]
     [InlineData("id", "This node has heard no scheduler for too long to tell which tokens count. Ask another node.")]
-    public void Credentials_that_end_during_a_request(string? tokenId, string released)
+    public void Keeps_the_released_message_for_credentials_that_expire_during_a_request(string? tokenId, string released)
     {
         var tokens = new FakeTokens();
         using var access = new CallerContext(new AccessSettings(Required: true), tokens.Copy, tokens.Clock);
@@ -150,7 +150,7 @@ public sealed class DkronWordingSpec : DkronSpec
     [InlineData("POST /v1/jobs", "put or delete jobs, delete their history, or run them with other arguments or environment. That takes the role editor")]
     [InlineData("POST /v1/pause", "change calendars or pause all jobs. That takes the role editor, not limited to labels")]
     [InlineData("POST /v1/leave", "manage nodes and the tokens of others, or read log and audit. That takes the role administrator, not limited to labels")]
-    public async Task Missing_role(string request, string released)
+    public async Task Keeps_the_released_message_for_a_missing_role(string request, string released)
     {
         await using var host = await AuthenticatingAsync(Role.Viewer);
 
@@ -174,7 +174,7 @@ public sealed class DkronWordingSpec : DkronSpec
         "The job was paused by an administrator (root). Ask an administrator to lift or override that pause (dcron.auth.protect-admin-pauses).")]
     [InlineData("DELETE /v1/jobs/ours/executions", null, "The history of 'ours' includes a deleted job outside the labels of 'ci'. Ask an editor of both.")]
     [InlineData("GET /v1/stats", null, "Within labels the runs of 200 jobs at most are counted together. Name a job.")]
-    public async Task Outside_the_labels_or_restrictions(string request, string? members, string released)
+    public async Task Keeps_the_released_message_for_label_scope_and_restriction_errors(string request, string? members, string released)
     {
         await using var host = await AuthenticatingAsync(Role.Editor, Team);
         var (theirs, ours) = (KeepNative("theirs"), JobId.Of("ours"));
