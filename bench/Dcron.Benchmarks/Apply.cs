@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Very many jobs in one request, and the same request once more, which changes nothing.</summary>
+/// <summary>Applies many jobs in one request, then repeats the request, which changes nothing.</summary>
 internal sealed class Apply(int jobs, Store kind) : Scenario
 {
     private const int SecondsPerDay = 24 * 60 * 60;

@@ -1,8 +1,8 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>What the command line asks for.</summary>
-/// <param name="NodeSettings">As for dcrond's <c>--set</c>.</param>
-/// <param name="Ended">The exit code where help or a complaint has been printed and there is nothing more to do.</param>
+/// <summary>The parsed command line.</summary>
+/// <param name="NodeSettings">Node settings in the format of dcrond's <c>--set</c>.</param>
+/// <param name="Ended">The exit code if parsing printed help or an error. Null if the scenarios should run.</param>
 internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<string> NodeSettings, int Runs, int? Ended)
 {
     public const int Usage = 64;
@@ -83,7 +83,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
             }
         }
 
-        // It runs beside the tests, where a node may get no processor for seconds.
+        // A short run shares the machine with the tests, so a node may get no CPU for seconds.
         if (size.Short) settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
         if (named.Count == 0) named.AddRange(Catalogue.Default);
         foreach (var entry in named)

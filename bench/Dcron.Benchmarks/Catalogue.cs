@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>All scenarios, by the names that the command line knows.</summary>
+/// <summary>All scenarios, by their command-line names.</summary>
 internal static class Catalogue
 {
     private const string Timed = "--jobs --seconds --settle";
@@ -27,7 +27,7 @@ internal static class Catalogue
             s => s.Jobs(20, 10_000).Select(jobs => new Import(jobs))),
         new("many", "100,000 jobs due once a day: apply, memory, recovery after SIGTERM and after kill -9", "--jobs --settle",
             s => s.Jobs(20, 100_000).Select(jobs => new Many(jobs, s.Timing(10, 0).Settle))),
-        // What happens once a second is compiled after 30 calls, and once more after another 30; a node that is idle has been so for longer.
+        // Code that runs once a second is recompiled after 30 calls and again after 60. Settle for longer, so that the JIT is not measured.
         new("idle", "100 jobs due hourly: CPU and memory of a node and of an executor that have nothing to do", Timed,
             s => s.Jobs(20, 100).Select(jobs => new Idle(jobs, s.Timing(120, 30)))),
         new("apply", "100,000 jobs in one request, and once more", "--jobs --store",
@@ -58,7 +58,7 @@ internal static class Catalogue
             s => [new EtcdBounded(s.Events ?? (s.Short ? 200_000 : 10_000_000))], OnlyByName: true),
     ];
 
-    /// <summary>What runs when no scenario is named.</summary>
+    /// <summary>The scenarios that run when none is named.</summary>
     public static IEnumerable<Entry> Default => All.Where(entry => entry.Name is "spread" or "burst" or "shell");
 
     private static IEnumerable<Workload> Spread(Size s) => s.Jobs(20, 120_000).Select(jobs => Minutely(s, "spread", jobs, isBurst: false));
@@ -74,12 +74,12 @@ internal static class Catalogue
     private static IEnumerable<Scenario> Calls(Size s, IEnumerable<Workload> workloads, Timing timing) =>
         from store in s.Stores from work in workloads select new HttpCalls(work, store, timing);
 
-    /// <param name="Options">Those of <see cref="Size"/> that it heeds.</param>
-    /// <param name="OnlyByName">It takes long, or needs more than .NET and nginx.</param>
+    /// <param name="Options">The <see cref="Size"/> options that the scenario supports.</param>
+    /// <param name="OnlyByName">Excludes the scenario from <c>all</c>, because it is slow or needs more than .NET and nginx.</param>
     internal sealed record Entry(string Name, string What, string Options, Func<Size, IEnumerable<Scenario>> Make, bool OnlyByName = false);
 }
 
-/// <summary>How much is to be measured; null: as the scenario has it.</summary>
+/// <summary>Scale overrides from the command line. A null value selects the scenario's default.</summary>
 internal sealed record Size(bool Short = false, int[]? JobCounts = null, int? Seconds = null, int? Settle = null, long? Events = null)
 {
     public IReadOnlyList<Store> Stores { get; init; } = [Store.SQLite];

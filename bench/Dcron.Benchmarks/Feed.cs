@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>What it costs the scheduler's node that another node keeps a picture of all jobs, while a thousand of them change a few times each second.</summary>
+/// <summary>Measures what it costs the scheduler node to update another node's read model, while a thousand jobs change several times a second.</summary>
 internal sealed class Feed(int jobs, Timing timing) : Scenario
 {
     public override string Title => $"feed: {jobs:#,0} jobs due every second, without and with another api node, {timing.Seconds} s each";

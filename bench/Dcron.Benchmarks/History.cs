@@ -4,18 +4,18 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>What a node's history holds, asked over HTTP: the same on every store.</summary>
+/// <summary>Queries a node's history over HTTP, so that it works with every store.</summary>
 internal static class History
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Waits until every job has an execution for each second of the window, or patience is at an end; what is there by then.</summary>
-    /// <returns>With the seconds that had passed when it was asked for the last time.</returns>
+    /// <summary>Waits until every job has an execution for each second of the window, or until the timeout.</summary>
+    /// <returns>The runs found, and the seconds that elapsed before the last query.</returns>
     public static async Task<(Runs Runs, double Lag)> AwaitAsync(NodeUnderTest node, Window window, int jobs, TimeSpan patience)
     {
-        // Of a time that has not passed the node would count what is to come, too.
+        // Let the window end first, or the node would also count upcoming runs.
         await Task.Delay(Step, TimeProvider.System);
-        // The last second is cheap to count, and comes last.
+        // Poll only the last second at first: it is cheap to count and is recorded last.
         var asked = new Window(window.To - 1, 1);
         for (var since = TimeProvider.System.GetTimestamp(); ;)
         {
@@ -27,7 +27,7 @@ internal static class History
         }
     }
 
-    /// <summary>When the attempts of a job's latest executions started, by execution.</summary>
+    /// <summary>Returns the attempt start times of a job's latest executions, grouped by execution.</summary>
     public static async Task<List<DateTimeOffset[]>> StartsAsync(NodeUnderTest node, string job)
     {
         var page = await node.Http.GetFromJsonAsync<JsonElement>($"api/jobs/{job}/executions?limit=1000");
@@ -50,5 +50,5 @@ internal static class History
     private static string Text(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";
 }
 
-/// <summary>How many due times of a window ran with success, and how many milliseconds late they started.</summary>
+/// <summary>The number of successful runs in a window, and their start lateness in milliseconds.</summary>
 internal sealed record Runs(long Count, double P50, double P99, double Worst);

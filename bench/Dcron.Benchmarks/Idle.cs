@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>A node whose jobs are not due, and an executor beside it: what does it cost that they are there?</summary>
+/// <summary>Measures the CPU and memory of a node and a separate executor while no job is due.</summary>
 internal sealed class Idle(int jobs, Timing timing) : Scenario
 {
     public override string Title => $"idle: {jobs:#,0} jobs due hourly, measured for {timing.Seconds} s";

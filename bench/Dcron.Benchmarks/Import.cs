@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Distinct jobs spread over the day: from a crontab by the command line, then the same number by plain HTTP.</summary>
+/// <summary>Creates distinct jobs spread over the day, first by <c>dcron crontab import</c> and then by HTTP.</summary>
 internal sealed class Import(int jobs) : Scenario
 {
     private const int MinutesPerDay = 24 * 60;

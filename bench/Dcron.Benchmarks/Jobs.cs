@@ -6,7 +6,7 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Jobs over plain HTTP, as a program of a user would put and list them.</summary>
+/// <summary>Creates and lists jobs over plain HTTP, as an API client would.</summary>
 internal static class Jobs
 {
     public const int Connections = 32;
@@ -15,7 +15,7 @@ internal static class Jobs
     private const int PageSize = 1000;
     private const int MaxTries = 10;
 
-    /// <summary>Puts them all, <see cref="Connections"/> at a time, and again what was answered by 503; the answer times in milliseconds, ascending.</summary>
+    /// <summary>Creates the jobs, <see cref="Connections"/> at a time, retrying on 503. Returns the response times in milliseconds, ascending.</summary>
     public static async Task<List<double>> PutAsync(NodeUnderTest node, int count, Func<int, (string Name, string Document)> job)
     {
         var millis = new ConcurrentBag<double>();
@@ -32,7 +32,7 @@ internal static class Jobs
         return sorted;
     }
 
-    /// <summary>Creates them all in one request; how long that took.</summary>
+    /// <summary>Creates all jobs in one request, and returns its duration.</summary>
     public static async Task<TimeSpan> ApplyAsync(NodeUnderTest node, IEnumerable<(string Name, string Document)> jobs)
     {
         var lines = jobs.Select(job => $"{{\"name\": \"{job.Name}\", {job.Document[1..]}");
@@ -45,7 +45,7 @@ internal static class Jobs
         return summary.GetProperty("refused").GetInt32() == 0 ? took : throw new BenchException($"not all jobs were applied: {summary}");
     }
 
-    // False: to be repeated.
+    // Returns false on 503, which the caller retries.
     private static async Task<bool> PutAsync(NodeUnderTest node, string name, string document, CancellationToken cancel)
     {
         using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(document)) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
@@ -55,7 +55,7 @@ internal static class Jobs
         return true;
     }
 
-    /// <summary>Walks through all pages of the list.</summary>
+    /// <summary>Counts the jobs by paging through the job list.</summary>
     public static async Task<int> CountAsync(NodeUnderTest node)
     {
         var count = 0;

@@ -4,13 +4,13 @@ using System.Text;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>How long a page of a long list takes, whatever it is filtered and sorted by, while nothing else happens.</summary>
+/// <summary>Measures the response time of job list pages with various filters and sort orders, on an idle node.</summary>
 internal sealed class Lists(int jobs) : Scenario
 {
     private const int Requests = 300;
     private const int WarmUp = 50;
 
-    // The last ones are each asked for once, so that nothing can have been kept of them.
+    // The last two queries differ on every request, so that no cache can answer them.
     private static readonly (string Name, Func<int, string> Query)[] Pages =
     [
         ("by name", _ => ""),
@@ -41,7 +41,7 @@ internal sealed class Lists(int jobs) : Scenario
         report.Add("RSS", Measures.ResidentMiB(node.RunningId), "MiB");
     }
 
-    /// <summary>Puts many jobs, each due once a day, and waits until lists have them.</summary>
+    /// <summary>Creates daily jobs, and waits until the job list contains all of them.</summary>
     public static async Task ApplyAsync(NodeUnderTest node, int jobs)
     {
         var lines = new StringBuilder();
@@ -53,7 +53,7 @@ internal sealed class Lists(int jobs) : Scenario
         await node.UntilAsync("all jobs are listed", TimeSpan.FromMinutes(2), async () => await Jobs.CountAsync(node) == jobs);
     }
 
-    /// <summary>The time until the last byte, in milliseconds.</summary>
+    /// <summary>Returns the time to the last byte of a page, in milliseconds.</summary>
     public static async Task<double> ReadAsync(NodeUnderTest node, string query)
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -63,7 +63,7 @@ internal sealed class Lists(int jobs) : Scenario
     }
 }
 
-/// <summary>Many readers at once, each asking for another page as soon as it has one.</summary>
+/// <summary>Many concurrent clients that request job list pages without pause.</summary>
 internal sealed class Readers(int jobs, int seconds) : Scenario
 {
     private const int Count = 200;

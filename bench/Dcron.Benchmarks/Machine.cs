@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Where it was measured, and what.</summary>
-/// <param name="FlushMillis">How long one small write takes until it is on the disk, the median: no journal entry is faster.</param>
+/// <summary>The machine and software versions of a benchmark run.</summary>
+/// <param name="FlushMillis">The median time to flush one small write to disk, which is the lower bound for a journal write.</param>
 internal sealed record Machine(
     string Dcron, string Cpu, int Cores, double MemoryGiB, string Kernel, string DotNet, string Folder, string FileSystem, double FlushMillis, double LoadAverage)
 {

@@ -2,10 +2,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Very many jobs that are due once a day: how much memory they take, and how soon they are in charge again after a restart. Beside them
-/// one job of each partition is due every second; its first start after a restart shows that the partition schedules again.
-/// </summary>
+/// <summary>Measures the memory of many daily jobs, and their recovery time after a restart. Each partition also has a canary job that is due every second. Its first start after a restart shows that the partition is scheduling again.</summary>
 internal sealed class Many(int jobs, TimeSpan rest) : Scenario
 {
     private const int SecondsPerDay = 24 * 60 * 60;

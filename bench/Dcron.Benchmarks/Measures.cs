@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>What Linux says of processes and of the machine. The figures of a node include its shims.</summary>
+/// <summary>Reads process and machine statistics from <c>/proc</c>. A node's figures include its shims.</summary>
 internal static class Measures
 {
     // USER_HZ: the unit of times in /proc, the same on every architecture that .NET runs on.
@@ -10,25 +10,25 @@ internal static class Measures
 
     private const string ShimName = "dcron-shim";
 
-    /// <summary>CPU seconds of a process so far, all threads, user and system. Commands are not included.</summary>
+    /// <summary>User and system CPU time of all of a process's threads. Excludes the commands that it runs.</summary>
     public static double CpuSeconds(int process) => WithShims(process).Sum(one => Stat(one)[11..13].Sum()) / TicksPerSecond;
 
-    /// <summary>The same, with its children that have ended.</summary>
+    /// <summary>Like <see cref="CpuSeconds"/>, but includes child processes that have exited.</summary>
     public static double CpuSecondsWithChildren(int process) => WithShims(process).Sum(one => Stat(one)[11..15].Sum()) / TicksPerSecond;
 
-    /// <summary>Memory of a process that is in RAM now, in MiB.</summary>
+    /// <summary>The current resident set size (RSS).</summary>
     public static double ResidentMiB(int process) => MiB(process, "status", "VmRSS:");
 
-    /// <summary>The same, with each shared page divided among the processes that map it (PSS).</summary>
+    /// <summary>The proportional set size (PSS), which divides each shared page among the processes that map it.</summary>
     public static double ProportionalMiB(int process) => MiB(process, "smaps_rollup", "Pss:");
 
-    /// <summary>The most that was in RAM at any time. For a node with a shim, the sum of both peaks.</summary>
+    /// <summary>The peak RSS. For a node with a shim, the sum of both peaks.</summary>
     public static double PeakResidentMiB(int process) => MiB(process, "status", "VmHWM:");
 
-    /// <summary>Of what is in RAM, all but the pages of files, which processes share and the system takes back when it needs them.</summary>
+    /// <summary>RSS without file-backed pages, which processes share and the kernel can reclaim.</summary>
     public static double OwnMiB(int process) => ResidentMiB(process) - MiB(process, "status", "RssFile:");
 
-    /// <summary>Bytes that a process has had written to the disk, with its children that have ended.</summary>
+    /// <summary>Bytes written to disk by a process and its exited children.</summary>
     public static double Written(int process) => Sum(process, "io", "write_bytes:");
 
     public static int OpenFiles(int process) => WithShims(process).Sum(one => Directory.EnumerateFileSystemEntries($"/proc/{one}/fd").Count());
@@ -48,14 +48,14 @@ internal static class Measures
             }
             catch (IOException)
             {
-                // It has ended meanwhile.
+                // The process has exited in the meantime.
             }
         }
 
         return children;
     }
 
-    /// <summary>Seconds in which the cores of the machine did something for anybody, another virtual machine included.</summary>
+    /// <summary>Non-idle CPU time of the whole machine, including time stolen by other virtual machines.</summary>
     public static double BusySeconds()
     {
         var fields = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(f => double.Parse(f, CultureInfo.InvariantCulture)).ToArray();
@@ -67,7 +67,7 @@ internal static class Measures
     /// <param name="part">Between 0 and 1.</param>
     public static double Percentile(IReadOnlyList<double> sorted, double part) => sorted[Math.Clamp((int)Math.Ceiling(part * sorted.Count) - 1, 0, sorted.Count - 1)];
 
-    // The fields from the third on: the second is the program's name, which may hold blanks and brackets.
+    // Returns the fields from the third on, because the second is the program name, which may contain spaces and parentheses.
     private static double[] Stat(int process)
     {
         var text = File.ReadAllText($"/proc/{process}/stat");
@@ -88,7 +88,7 @@ internal readonly record struct Spent(double CpuSeconds, double Written)
 {
     public static Spent By(int process) => new(Measures.CpuSecondsWithChildren(process), Measures.Written(process));
 
-    /// <summary>With its children that still run, as PostgreSQL has one for each connection.</summary>
+    /// <summary>Includes running child processes, because PostgreSQL has one per connection.</summary>
     public static Spent ByFamily(int parent)
     {
         List<Spent> all = [By(parent)];
@@ -100,7 +100,7 @@ internal readonly record struct Spent(double CpuSeconds, double Written)
             }
             catch (IOException)
             {
-                // It has ended meanwhile.
+                // The process has exited in the meantime.
             }
         }
 
@@ -109,11 +109,11 @@ internal readonly record struct Spent(double CpuSeconds, double Written)
 
     public static Spent operator +(Spent a, Spent b) => new(a.CpuSeconds + b.CpuSeconds, a.Written + b.Written);
 
-    /// <summary>For each of so many fires.</summary>
+    /// <summary>The usage since <paramref name="before"/>, divided by the number of fires.</summary>
     public Spent Since(Spent before, long fires) => new((CpuSeconds - before.CpuSeconds) / fires, (Written - before.Written) / fires);
 }
 
-/// <summary>CPU seconds between two moments.</summary>
+/// <summary>Measures a process's CPU time since the meter was created.</summary>
 internal sealed class CpuMeter(int process)
 {
     private readonly double before = Measures.CpuSeconds(process);
@@ -125,7 +125,7 @@ internal sealed class CpuMeter(int process)
     public double Cores => Seconds / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
 }
 
-/// <summary>Watches how much CPU others use while something is measured: neither this program, nor what it starts.</summary>
+/// <summary>Measures the CPU used by processes other than the benchmark and its children.</summary>
 internal sealed class Disturbance
 {
     private readonly NodeUnderTest node;
@@ -139,7 +139,7 @@ internal sealed class Disturbance
         (busy, own, since) = (Measures.BusySeconds(), Own(), TimeProvider.System.GetTimestamp());
     }
 
-    /// <summary>Above this the figures say more about the neighbours than about Dcron.</summary>
+    /// <summary>Above this background load, the results are unreliable.</summary>
     public const double Tolerable = 0.1;
 
     public double OtherCores => Math.Max(0, Measures.BusySeconds() - busy - (Own() - own)) / TimeProvider.System.GetElapsedTime(since).TotalSeconds;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>What a node said at <c>/metrics</c>, and when.</summary>
+/// <summary>A timestamped scrape of a node's <c>/metrics</c>.</summary>
 internal sealed class Metrics(string[] lines, long at)
 {
     private readonly long at = at;
@@ -10,7 +10,7 @@ internal sealed class Metrics(string[] lines, long at)
     public static async Task<Metrics> ReadAsync(NodeUnderTest node) =>
         new((await node.Http.GetStringAsync("metrics")).Split('\n'), TimeProvider.System.GetTimestamp());
 
-    /// <summary>By how much a counter has grown each second, over all its series or those with this among their labels.</summary>
+    /// <summary>A counter's increase per second, summed over all its series or over those that contain the label.</summary>
     public double RateSince(Metrics before, string name, string label = "") =>
         GrowthSince(before, name, label) / TimeProvider.System.GetElapsedTime(before.at, at).TotalSeconds;
 

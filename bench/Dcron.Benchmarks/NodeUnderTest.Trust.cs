@@ -5,12 +5,12 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Benchmarks;
 
-// A node with a certificate, set up by the programs as a person would.
+// TLS setup for the node, using the same commands as an operator.
 internal sealed partial class NodeUnderTest
 {
     private Token? token;
 
-    /// <summary>Before its first start; <see cref="Http"/> is an administrator from then on.</summary>
+    /// <summary>Runs <c>dcrond init</c> before the first start, and gives <see cref="Http"/> the administrator's token.</summary>
     public async Task InitAsync(IReadOnlyList<string> more)
     {
         var said = await RunAsync("dcrond.dll", ["init", "--address", "127.0.0.1", .. Options(more)]);
@@ -19,7 +19,7 @@ internal sealed partial class NodeUnderTest
         Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
     }
 
-    /// <summary>As an executor, before its first start.</summary>
+    /// <summary>Joins the node to a cluster as an executor, before its first start.</summary>
     public async Task JoinAsync(NodeUnderTest first, IReadOnlyList<string> more)
     {
         var line = await first.RunAsync("dcron.dll", ["node", "invite", "--roles", "executor"]);
@@ -28,7 +28,7 @@ internal sealed partial class NodeUnderTest
 
     private bool IsOwn(X509Certificate? shown) => shown is X509Certificate2 own && Chains.Problem(own, token!.Fingerprint!, [], now: null) is null;
 
-    // The words that it prints. The contexts and the cluster of whoever measures are left alone.
+    // Returns the words that the program prints. The environment isolates it from the user's own contexts and cluster.
     private async Task<string[]> RunAsync(string program, string[] arguments)
     {
         using var run = Process.Start(new ProcessStartInfo("dotnet", [Executable(program), .. arguments])

@@ -1,30 +1,30 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>A scheduler that makes the calls of a <see cref="Workload"/>.</summary>
+/// <summary>A scheduler under test that sends the HTTP requests of a <see cref="Workload"/>.</summary>
 internal interface ICaller : IAsyncDisposable
 {
     string Name { get; }
 
     int ProcessId { get; }
 
-    /// <summary>So far, the server of its store included.</summary>
+    /// <summary>Resource usage so far, including the store's server.</summary>
     Spent Spent { get; }
 
-    /// <summary>Returns when it has all jobs. False: it took longer than <see cref="PeerCaller.LoadWithin"/>.</summary>
+    /// <summary>Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.LoadWithin"/>.</summary>
     Task<bool> StartAsync(Workload work, string receiverUrl);
 
-    /// <summary>Awaits the window, and adds the figures that only this scheduler has.</summary>
+    /// <summary>Waits for the window to end, and reports the figures specific to this scheduler.</summary>
     Task ObserveAsync(Window window, long fires, Report report);
 
-    /// <summary>Adds the figures that take requests, which would have disturbed the window. The load goes on meanwhile.</summary>
+    /// <summary>Reports API response times under load. Runs after the window, because the requests would distort it.</summary>
     Task QueryAsync(Report report);
 }
 
-/// <summary>What one scheduler needed for a workload.</summary>
+/// <summary>One scheduler's CPU cost and p99 lateness for a workload.</summary>
 /// <param name="Cpu">In milliseconds per fire.</param>
 internal sealed record CallCost(double Cpu, double P99)
 {
-    /// <summary>Null: the scheduler could not load the jobs or keep up with them, and the report says so.</summary>
+    /// <summary>Returns null, and adds a note to the report, if the scheduler could not load the jobs or keep up.</summary>
     public static async Task<CallCost?> MeasureAsync(ICaller caller, Workload work, Timing timing, Report report)
     {
         await using var receiver = new Receiver();

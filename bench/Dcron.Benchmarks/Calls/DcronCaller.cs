@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>One node with all roles, as <c>dcrond init</c> sets it up, with an alert channel.</summary>
+/// <summary>One node with all roles and an alert channel, configured by <c>dcrond init</c>.</summary>
 internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 {
     private StoreUnderTest? store;
@@ -47,7 +47,7 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 
     public async Task QueryAsync(Report report)
     {
-        // It shows that trimming has kept up.
+        // A low count shows that history trimming has kept up.
         report.Add($"{Name}: runs of one job left in the history", (await History.StartsAsync(node, Workload.JobName(0))).Count(start => start.Length > 0));
         var now = TimeProvider.System.GetUtcNow();
         (string View, string Path)[] views =

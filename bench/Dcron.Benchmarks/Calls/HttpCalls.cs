@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>What HTTP jobs cost a node, and how late their requests arrive.</summary>
+/// <summary>Measures what HTTP jobs cost a node, and how late their requests arrive.</summary>
 internal sealed class HttpCalls(Workload work, Store store, Timing timing) : Scenario
 {
     public override string Title => $"{work.Name}: {work} on {store}, measured for {timing.Seconds} s";
@@ -8,7 +8,7 @@ internal sealed class HttpCalls(Workload work, Store store, Timing timing) : Sce
     protected override Task RunAsync(NodeUnderTest node, Report report) => CallCost.MeasureAsync(new DcronCaller(node, store), work, timing, report);
 }
 
-/// <summary>The same for Quartz.NET, Graphile Worker and Dcron, one after the other.</summary>
+/// <summary>Runs an HTTP workload on Quartz.NET, Graphile Worker and Dcron in turn, and compares their costs.</summary>
 internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timing timing) : Scenario
 {
     public override string Title => $"peers, {work.Name}: {work}, measured for {timing.Seconds} s each";

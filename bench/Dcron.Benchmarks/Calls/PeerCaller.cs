@@ -1,9 +1,9 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Another scheduler. It is given a file with a line for each job: the second of the period, and the URL.</summary>
+/// <summary>A third-party scheduler. It loads a file with one line per job: the due second within the period, and the URL.</summary>
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
-    /// <summary>Three periods, and time to start.</summary>
+    /// <summary>Three periods, plus startup time.</summary>
     public static TimeSpan LoadWithin(Workload work) => TimeSpan.FromSeconds((3 * work.Period) + 20);
 
     public string Name => name;

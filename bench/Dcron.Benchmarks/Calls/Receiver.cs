@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>An nginx on loopback that answers the calls. Its access log judges how late they were, whatever the scheduler believes.</summary>
+/// <summary>An nginx on loopback that receives the jobs' requests. Its access log measures lateness independently of the scheduler.</summary>
 internal sealed class Receiver : IAsyncDisposable
 {
     private const string Body = """
@@ -13,7 +13,7 @@ internal sealed class Receiver : IAsyncDisposable
 
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(30), Step = TimeSpan.FromMilliseconds(100);
 
-    // Longer than nginx buffers its log.
+    // Longer than nginx's log flush interval.
     private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(2);
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;
@@ -42,7 +42,7 @@ internal sealed class Receiver : IAsyncDisposable
         }
         """;
 
-    /// <exception cref="BenchException">It is not installed, or does not start.</exception>
+    /// <exception cref="BenchException">nginx is not installed, or does not start.</exception>
     public async Task StartAsync()
     {
         var program = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':').Select(path => Path.Combine(path, "nginx"))
@@ -50,7 +50,7 @@ internal sealed class Receiver : IAsyncDisposable
         await File.WriteAllTextAsync($"{folder}/nginx.conf", Configuration);
         server = Process.Start(new ProcessStartInfo(program, ["-c", $"{folder}/nginx.conf", "-e", $"{folder}/errors"]) { UseShellExecute = false })!;
 
-        // It writes that file when it listens.
+        // nginx writes its PID file once it is listening.
         for (var since = TimeProvider.System.GetTimestamp(); !File.Exists($"{folder}/pid"); await Task.Delay(Step, TimeProvider.System))
         {
             if (server.HasExited || TimeProvider.System.GetElapsedTime(since) > StartWithin)
@@ -58,7 +58,7 @@ internal sealed class Receiver : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until all calls that were due in the window have arrived, or no more do.</summary>
+    /// <summary>Waits until all calls due in the window have arrived, or until calls stop arriving.</summary>
     public async Task<Arrivals> ReadAsync(Workload work, Window window)
     {
         var (expected, arrivals) = (work.CountIn(window), new Arrivals([], 0, 0));
@@ -71,10 +71,10 @@ internal sealed class Receiver : IAsyncDisposable
         return arrivals;
     }
 
-    /// <summary>The calls that arrived during the window, whenever they were due.</summary>
+    /// <summary>Counts the calls that arrived during the window, regardless of their due times.</summary>
     public int CountIn(Window window) => Parse(File.ReadLines(Log)).Count(call => call.Millis >= window.From * 1000 && call.Millis < window.To * 1000);
 
-    /// <summary>The calls that were logged since it was last asked.</summary>
+    /// <summary>Returns the arrivals logged since the previous read.</summary>
     public IEnumerable<Arrival> TakeNew()
     {
         using var file = File.OpenHandle(Log, share: FileShare.ReadWrite);
@@ -96,7 +96,7 @@ internal sealed class Receiver : IAsyncDisposable
         Directory.Delete(folder, recursive: true);
     }
 
-    // A call that is a whole period late counts as missing, and as a repeat of the next.
+    // A call that is a full period late counts as missing, and as a duplicate for the next due time.
     private Arrivals Read(Workload work, Window window)
     {
         var (late, seen, repeats) = (new List<double>(), new HashSet<(int, long)>(), 0);
@@ -123,15 +123,15 @@ internal sealed class Receiver : IAsyncDisposable
     }
 }
 
-/// <param name="Millis">Unix time.</param>
+/// <param name="Millis">Arrival time in Unix milliseconds.</param>
 internal readonly record struct Arrival(int Job, long Millis);
 
 /// <param name="Lateness">In milliseconds, ascending.</param>
-/// <param name="Repeats">Further calls for a due time.</param>
-/// <param name="Missing">Due times without a call.</param>
+/// <param name="Repeats">The number of duplicate calls for a due time.</param>
+/// <param name="Missing">The number of due times without a call.</param>
 internal sealed record Arrivals(IReadOnlyList<double> Lateness, int Repeats, long Missing)
 {
-    /// <summary>A missing call is infinitely late.</summary>
+    /// <summary>A missing call counts as infinitely late.</summary>
     public double Percentile(double part) =>
         (int)Math.Ceiling(part * (Lateness.Count + Missing)) is > 0 and var rank && rank <= Lateness.Count ? Lateness[rank - 1] : double.PositiveInfinity;
 }

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>All workloads at once on one node, for long enough to show a leak. The jobs keep few runs, so the history is full after four minutes.</summary>
+/// <summary>Runs all workloads on one node for long enough to reveal a leak. Retention is low, so the history is full after four minutes.</summary>
 internal sealed class Soak(bool isShort, Timing timing) : Scenario
 {
     private const string ShellJob = $$"""{"schedule": "{{Jobs.EachSecond}}", "history": {"keep": 100}, "work": {"kind": "shell", "command": "seq 1000"} }""";
 
-    /// <summary>With how much each may grow from the middle third to the last: a share, plus an amount that is mere noise.</summary>
+    /// <summary>From the middle third of the run to the last, each gauge may grow by a fraction plus a noise allowance.</summary>
     private static readonly Gauge[] Gauges =
     [
         new("memory", "MiB", sample => sample.Memory, Growth: 0.05, Noise: 5),
@@ -18,7 +18,7 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
 
     public override string Title => $"soak: {string.Join("; ", Workloads)}; {ShellJobs} shell jobs with 4 KB of output, every second; for {timing.Seconds} s";
 
-    /// <summary>In seconds. Each interval has one burst and one round of trimming, so that they can be compared.</summary>
+    /// <summary>The sampling interval in seconds. Each interval has one burst and one trimming round, so samples are comparable.</summary>
     private int Interval => isShort ? 1 : 60;
 
     private int ShellJobs => isShort ? 2 : 20;

@@ -1,8 +1,8 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>HTTP jobs that are each due once per period. Every fiftieth gets an error.</summary>
+/// <summary>HTTP jobs that are each due once per period. Every fiftieth job gets an error response.</summary>
 /// <param name="Period">In seconds; a divisor of 60.</param>
-/// <param name="IsBurst">All are due in the first second of the period. Otherwise they are spread evenly.</param>
+/// <param name="IsBurst">True if all jobs are due in the first second of the period; false if they are spread evenly.</param>
 internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
 {
     private const int DefaultKeep = 1000;
@@ -31,7 +31,7 @@ internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
     /// <summary>The latest due time of the job at or before this Unix second.</summary>
     public long DueOf(int job, long second) => second - ((second - SecondOf(job)) % Period);
 
-    /// <summary>In milliseconds. A call does not name its due time, so one that is a whole period late counts for the next.</summary>
+    /// <summary>In milliseconds. A call does not carry its due time, so one that is a full period late is attributed to the next.</summary>
     public long LatenessOf(Arrival call) => call.Millis - (DueOf(call.Job, call.Millis / 1000) * 1000);
 
     public long CountIn(Window window) => Numbers.Sum(job => (DueOf(job, window.To - 1) - DueOf(job, window.From - 1)) / Period);

@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Writes by dotnet-etcd alone: what the plugin is held against.</summary>
+/// <summary>Writes directly through dotnet-etcd, as the baseline for the plugin.</summary>
 internal sealed class BareEtcd(string endpoint) : IDisposable
 {
     private const int Puts = 100;
@@ -12,7 +12,7 @@ internal sealed class BareEtcd(string endpoint) : IDisposable
     private readonly EtcdClient client = new(endpoint, configureChannelOptions: o => o.Credentials = Grpc.Core.ChannelCredentials.Insecure);
     private readonly ByteString value = ByteString.CopyFrom(new byte[100]);
 
-    /// <summary>In transactions of 100, four at a time.</summary>
+    /// <summary>Writes the keys in transactions of 100 puts, four transactions at a time.</summary>
     public Task PutManyAsync(int count, string prefix)
     {
         var transactions = Enumerable.Range(0, count / Puts);
@@ -25,7 +25,7 @@ internal sealed class BareEtcd(string endpoint) : IDisposable
         });
     }
 
-    /// <summary>One put after the other: the milliseconds of each, ascending.</summary>
+    /// <summary>Runs the puts sequentially, and returns their latencies in milliseconds, ascending.</summary>
     public async Task<double[]> MillisOfPutsAsync(int count)
     {
         var millis = new double[count];

@@ -5,16 +5,13 @@ using Akka.Persistence.Etcd;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Many events with snapshots, deletes and compaction: does etcd's database stay bounded? As a node does it: several persistence ids, each
-/// with a snapshot after some events, behind which events and older snapshots are deleted, and compaction of the revisions.
-/// </summary>
+/// <summary>Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots and delete the events and snapshots before them, while old revisions are compacted.</summary>
 internal sealed class EtcdBounded(long events) : Scenario
 {
     private const int Ids = 8;
     private const int Lines = 20;
 
-    // etcd compacts this many revisions each 100 ms; its own 1,000 is less than is written here, and the database would grow for that reason alone.
+    // Revisions that etcd compacts per 100 ms. Its default of 1,000 is below this write rate, which alone would make the database grow.
     private const int CompactedAtOnce = 20_000;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -55,7 +52,7 @@ internal sealed class EtcdBounded(long events) : Scenario
 
     private sealed record Write(long Events);
 
-    /// <summary>Persists what it is told in rounds, and answers when all of it is persisted.</summary>
+    /// <summary>Persists the requested number of events in batches, and replies when all are persisted.</summary>
     private sealed class Writer(string id) : UntypedPersistentActor
     {
         private const int Round = 1_000;
@@ -89,7 +86,7 @@ internal sealed class EtcdBounded(long events) : Scenario
 
         protected override void OnRecover(object message)
         {
-            // every run begins with an empty etcd
+            // Nothing to recover: every run starts with an empty etcd.
         }
 
         private void PersistRound()

@@ -6,7 +6,7 @@ using Akka.Persistence.Etcd;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>How fast the etcd plugin is, beside what bare transactions reach on the same etcd.</summary>
+/// <summary>Compares the etcd plugin's speed with raw transactions on the same server.</summary>
 internal sealed class EtcdSpeed(int events) : Scenario
 {
     private const int Ids = 1_000;
@@ -88,7 +88,7 @@ internal sealed class EtcdSpeed(int events) : Scenario
         report.Add("snapshot of 50 MB, loaded", await SecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("snapshots"))).Ask<int>(new EtcdWriter.Async(0), Patience)), "s", below: 2);
     }
 
-    /// <summary>Many writers, recovered and ready.</summary>
+    /// <summary>Starts one writer per persistence id, and waits until all have recovered.</summary>
     private static async Task<IReadOnlyList<IActorRef>> StartAsync(ActorSystem system, string name)
     {
         var writers = Enumerable.Range(0, Ids).Select(i => system.ActorOf(Props.Create(() => new EtcdWriter($"{name}-{i}")))).ToList();
@@ -106,7 +106,7 @@ internal sealed class EtcdSpeed(int events) : Scenario
         return TimeProvider.System.GetElapsedTime(since).TotalSeconds;
     }
 
-    /// <summary>What events cost this process, actors and all.</summary>
+    /// <summary>Measures this process's transactions, allocations and CPU per event, including actor overhead.</summary>
     private sealed class Cost
     {
         private readonly long allocated = GC.GetTotalAllocatedBytes(precise: true);

@@ -3,7 +3,7 @@ using Akka.Persistence;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>A persistent actor that persists what it is told, and answers when all of it is persisted.</summary>
+/// <summary>Persists the requested events or snapshot, and replies when the write is complete.</summary>
 internal sealed class EtcdWriter : UntypedPersistentActor
 {
     private static readonly byte[] Event = new byte[100];
@@ -49,7 +49,7 @@ internal sealed class EtcdWriter : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        // What comes is not looked at: the time until the first command is measured.
+        // Events are ignored: the benchmark measures only the time until the first command is handled.
     }
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => Fail(cause);
@@ -72,12 +72,12 @@ internal sealed class EtcdWriter : UntypedPersistentActor
         });
     }
 
-    /// <summary>So many events at once.</summary>
+    /// <summary>Persists the events with <c>PersistAsync</c>, without waiting between them.</summary>
     internal sealed record Async(int Events);
 
-    /// <summary>So many events, each when the one before is persisted. The answer has the milliseconds of each.</summary>
+    /// <summary>Persists the events one at a time. The reply has each latency in milliseconds.</summary>
     internal sealed record Timed(int Events);
 
-    /// <summary>A snapshot of so many bytes.</summary>
+    /// <summary>Saves a snapshot of the given size.</summary>
     internal sealed record Save(int Bytes);
 }
