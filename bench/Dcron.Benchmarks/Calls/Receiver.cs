@@ -132,6 +132,9 @@ internal readonly record struct Arrival(int Job, long Millis);
 internal sealed record Arrivals(IReadOnlyList<double> Lateness, int Repeats, long Missing)
 {
     /// <summary>A missing call counts as infinitely late.</summary>
-    public double Percentile(double part) =>
-        (int)Math.Ceiling(part * (Lateness.Count + Missing)) is > 0 and var rank && rank <= Lateness.Count ? Lateness[rank - 1] : double.PositiveInfinity;
+    public double Percentile(double part)
+    {
+        var rank = (int)Math.Ceiling(part * (Lateness.Count + Missing));
+        return rank > 0 && rank <= Lateness.Count ? Lateness[rank - 1] : double.PositiveInfinity;
+    }
 }
