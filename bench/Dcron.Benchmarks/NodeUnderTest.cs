@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>One real dcrond on loopback with SQLite in a folder of its own, as single.conf has it.</summary>
+/// <summary>A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary directory.</summary>
 internal sealed partial class NodeUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
@@ -17,7 +17,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     private readonly List<string> log;
     private Process? process;
 
-    /// <param name="settings">As for <c>--set</c>.</param>
+    /// <param name="settings">Node settings in the format of <c>--set</c>.</param>
     public NodeUnderTest(IReadOnlyList<string> settings, List<string>? log = null)
     {
         (Settings, this.log) = (settings, log ?? []);
@@ -28,19 +28,19 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     public Uri Endpoint => new($"{(token is null ? "http" : "https")}://127.0.0.1:{ports[0]}/");
 
-    /// <summary>Where other nodes reach it.</summary>
+    /// <summary>The Akka address that other nodes connect to.</summary>
     public string Address => $"akka.tcp://dcron@127.0.0.1:{ports[1]}";
 
     public IReadOnlyList<string> Settings { get; }
 
     public HttpClient Http { get; }
 
-    /// <summary>Null: it does not run.</summary>
+    /// <summary>Null if the node is not running.</summary>
     public int? ProcessId => process is { HasExited: false } running ? running.Id : null;
 
     public int RunningId => ProcessId ?? throw new BenchException($"the node ended with {process?.ExitCode}: {string.Join(" | ", Log.TakeLast(3))}");
 
-    /// <summary>A file of the scenario's own.</summary>
+    /// <summary>Returns a path in the node's temporary directory.</summary>
     public string FileFor(string name) => Path.Combine(folder, name);
 
     public IReadOnlyList<string> Log
@@ -54,8 +54,8 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     /// <summary>Size of all files in the data directory, in MiB.</summary>
     public double DataMiB => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Exists ? f.Length : 0) / 1024.0 / 1024;
 
-    /// <summary>Starts it, anew on the same data if it has run before; returns when it is ready, with the time that took.</summary>
-    /// <param name="more">Settings of the scenario's own, as for <c>--set</c>.</param>
+    /// <summary>Starts the node, reusing the data of any earlier run, and returns how long it took to become ready.</summary>
+    /// <param name="more">Scenario-specific settings in the format of <c>--set</c>.</param>
     public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> more)
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -64,7 +64,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         return TimeProvider.System.GetElapsedTime(since);
     }
 
-    /// <summary>The same without waiting, for a node that has no HTTP to ask.</summary>
+    /// <summary>Starts the node without waiting for readiness, for nodes that have no HTTP API.</summary>
     public void Begin(IReadOnlyList<string> more)
     {
         var config = FileFor("node.conf") is var own && File.Exists(own) ? own : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
@@ -72,10 +72,10 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         Listen(process, Note);
     }
 
-    /// <summary>With the settings and the log of this one, and a folder and ports of its own.</summary>
+    /// <summary>Creates a node that shares this node's settings and log, but has its own directory and ports.</summary>
     public NodeUnderTest Another() => new(Settings, log);
 
-    /// <summary>SIGTERM, and waits for the end.</summary>
+    /// <summary>Sends SIGTERM, and returns how long the node took to exit.</summary>
     public async Task<TimeSpan> StopAsync()
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -85,7 +85,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         return TimeProvider.System.GetElapsedTime(since);
     }
 
-    /// <summary>kill -9: no word of farewell.</summary>
+    /// <summary>Kills the node with SIGKILL, without a graceful shutdown.</summary>
     public async Task KillAsync()
     {
         if (process is not { HasExited: false } running) return;
@@ -93,7 +93,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         await running.WaitForExitAsync();
     }
 
-    /// <summary>Asks again and again until it is true; trouble with HTTP counts as false.</summary>
+    /// <summary>Polls until the condition is true. HTTP errors count as false.</summary>
     public async Task UntilAsync(string what, TimeSpan within, Func<Task<bool>> isTrue)
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -106,7 +106,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
             }
             catch (Exception e) when (e is HttpRequestException or SocketException)
             {
-                // It does not listen yet.
+                // The node is not listening yet.
             }
 
             await Task.Delay(Step, TimeProvider.System);
@@ -119,7 +119,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     public static Process Launch(string program, IEnumerable<string> arguments) => Process.Start(
         new ProcessStartInfo("dotnet", [Executable(program), .. arguments]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
 
-    /// <summary>As it was published, or where DCRON_PUBLISHED names no folder, as it lies beside this one. CI publishes no command line.</summary>
+    /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also falls back, because CI does not publish it.</summary>
     public static string Executable(string program)
     {
         var beside = Path.Combine(AppContext.BaseDirectory, program);
@@ -158,7 +158,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         [
             $"dcron.data-dir={folder}", $"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}",
             "dcron.node.name=bench", "dcron.log.level=warning", "dcron.log.format=text",
-            // A million executions are counted while the cores are busy.
+            // A long timeout, because a million executions are counted while the cores are busy.
             "dcron.client.timeout=60s", .. more, .. Settings,
         ];
         return all.SelectMany(s => new[] { "--set", s });

@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>The web UI over very many jobs in a real browser: how soon there is something to see, how soon a search is answered, and what open pages cost the node that schedules.</summary>
+/// <summary>Measures the web UI with many jobs in a real browser: page load time, search latency, and what open pages cost the active scheduler.</summary>
 internal sealed class Pages(int jobs, int running, int browsers, Timing timing) : Scenario
 {
     private const int Rounds = 12;
@@ -11,7 +11,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(700);
     private static readonly string[] Looked = ["", "jobs", "timeline", "nodes", "jobs?state=running"];
 
-    // From the letter to the row, without a wait of this program in between.
+    // Times a search from keystroke to result row inside the browser, which excludes the benchmark's own delays.
     private const string Search = """
         text => new Promise((found, lost) => {
           const box = document.querySelector('.filters input[type=search]'), begun = performance.now();
@@ -55,7 +55,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
             var since = TimeProvider.System.GetTimestamp();
             await page.GotoAsync(new Uri(node, address).AbsoluteUri, new PageGotoOptions { WaitUntil = WaitUntilState.Commit });
             await page.WaitForSelectorAsync(content);
-            // The first ones find a cold browser and a cold node.
+            // Skip the first two rounds, which warm up the browser and the node.
             if (i > 1) millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
             await Task.Delay(Pause, TimeProvider.System);
         }
@@ -76,7 +76,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         Add(report, "a search is answered", millis, 300);
     }
 
-    // The pages are those of another node, as behind a load balancer they would be of whichever.
+    // A separate API node serves the pages, as it might behind a load balancer.
     private async Task MeasureManyAsync(NodeUnderTest node, Report report, IBrowser browser)
     {
         await using var face = new NodeUnderTest([]);

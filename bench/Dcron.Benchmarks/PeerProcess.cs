@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Another scheduler in a process of its own, which answers a line with a line.</summary>
-/// <param name="durable">It gets a PostgreSQL server.</param>
+/// <summary>A third-party scheduler in a child process, which replies to each command line with one line.</summary>
+/// <param name="durable">True to give the scheduler a PostgreSQL server.</param>
 internal sealed class PeerProcess(string runtime, string program, string name, bool durable) : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
@@ -17,7 +17,7 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
 
     public static PeerProcess DotNet(string name, bool durable) => new("dotnet", NodeUnderTest.Executable("Dcron.Peers.dll"), name, durable);
 
-    /// <summary>Installs it from npm.</summary>
+    /// <summary>Installs Graphile Worker from npm.</summary>
     public static async Task<PeerProcess> GraphileAsync()
     {
         var folder = Path.Combine(Path.GetDirectoryName(NodeUnderTest.Executable("Dcron.Peers.dll"))!, "graphile");
@@ -45,7 +45,7 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
     public async Task<string> AskAsync(string line) =>
         await TryAskAsync(line, Patience) ?? throw new BenchException($"{name} did not answer the command '{line}' within {Patience.TotalMinutes} minutes");
 
-    /// <summary>Null: it did not answer in time, and must not be asked again.</summary>
+    /// <summary>Returns null on timeout. The process must not be sent another command after that.</summary>
     public async Task<string?> TryAskAsync(string line, TimeSpan timeout)
     {
         using var deadline = new CancellationTokenSource(timeout, TimeProvider.System);

@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>The results for people.</summary>
+/// <summary>Prints the results to the console.</summary>
 internal static class Printing
 {
     private const int LogLinesShown = 5;
@@ -20,7 +20,7 @@ internal static class Printing
 
     public static void Print(string note) => Console.WriteLine($"  {note}");
 
-    /// <summary>What stands below its figures.</summary>
+    /// <summary>Prints the footer that follows a report's figures.</summary>
     public static void Print(Report report)
     {
         if (report.Failure is { } failure) Console.WriteLine($"  NOT MEASURED to the end: {failure}");

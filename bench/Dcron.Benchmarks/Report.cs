@@ -3,14 +3,14 @@ using System.Text.Json.Serialization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>One thing to measure, on a node of its own.</summary>
+/// <summary>One benchmark, which runs on its own node.</summary>
 internal abstract class Scenario
 {
-    /// <summary>As in <c>fires, 1,000 jobs</c>.</summary>
+    /// <summary>For example, <c>fires, 1,000 jobs</c>.</summary>
     public abstract string Title { get; }
 
-    /// <summary>A fault is part of the report: the other scenarios go on.</summary>
-    /// <param name="nodeSettings">As for dcrond's <c>--set</c>.</param>
+    /// <summary>Records a failure in the report instead of throwing, so that the other scenarios still run.</summary>
+    /// <param name="nodeSettings">Node settings in the format of dcrond's <c>--set</c>.</param>
     public async Task<Report> MeasureAsync(IReadOnlyList<string> nodeSettings)
     {
         var report = new Report(Title);
@@ -33,7 +33,7 @@ internal abstract class Scenario
     protected abstract Task RunAsync(NodeUnderTest node, Report report);
 }
 
-/// <summary>What a scenario found.</summary>
+/// <summary>The results of one scenario.</summary>
 internal sealed class Report(string title)
 {
     public string Title { get; } = title;
@@ -43,16 +43,16 @@ internal sealed class Report(string title)
     /// <summary>Results that are not a single figure.</summary>
     public List<string> Notes { get; } = [];
 
-    /// <summary>Why it could not be measured to the end; null: it was.</summary>
+    /// <summary>Why the scenario did not complete. Null if it did.</summary>
     public string? Failure { get; set; }
 
     /// <summary>How many cores other programs used meanwhile, on average.</summary>
     public double OtherCores { get; set; }
 
-    /// <summary>What the node logged: warnings and worse.</summary>
+    /// <summary>The node's log lines, at warning level and above.</summary>
     public IReadOnlyList<string> NodeLog { get; set; } = [];
 
-    /// <summary>Each figure of those runs that have it; of an even number the lower one in the middle. The disturbance is the worst.</summary>
+    /// <summary>Takes each figure's median over the runs that have it (the lower middle value for an even count), and the worst background load.</summary>
     public static Report MedianOf(IReadOnlyList<Report> runs)
     {
         var median = new Report($"{runs[0].Title}: medians of {runs.Count} runs")
@@ -72,7 +72,7 @@ internal sealed class Report(string title)
         Printing.Print(line);
     }
 
-    /// <summary>It is printed at once: a scenario may take many minutes.</summary>
+    /// <summary>Adds a figure and prints it immediately, because a scenario may take many minutes.</summary>
     public void Add(string name, double value, string unit = "", double? below = null, double? exactly = null, double? atLeast = null)
     {
         Figures.Add(new Figure(name, value, unit, below, exactly, atLeast));
@@ -80,12 +80,12 @@ internal sealed class Report(string title)
     }
 }
 
-/// <param name="Below">The target, where there is one: the value is to be less.</param>
-/// <param name="Exactly">The target, where there is one: the value is to be this.</param>
-/// <param name="AtLeast">The target, where there is one: the value is to be this or more.</param>
+/// <param name="Below">Optional target: the value must be less than this.</param>
+/// <param name="Exactly">Optional target: the value must equal this.</param>
+/// <param name="AtLeast">Optional target: the value must be at least this.</param>
 internal sealed record Figure(string Name, double Value, string Unit, double? Below, double? Exactly, double? AtLeast)
 {
-    /// <summary>Null: there is no target.</summary>
+    /// <summary>Null if the figure has no target.</summary>
     public bool? Met => Below is { } below ? Value < below : Exactly is { } exactly ? Value == exactly : AtLeast is { } least ? Value >= least : null;
 
     public string Target => Below is { } below ? $"< {Text(below)}" : Exactly is { } exactly ? $"= {Text(exactly)}" : AtLeast is { } least ? $">= {Text(least)}" : "";
@@ -97,5 +97,5 @@ internal sealed record Figure(string Name, double Value, string Unit, double? Be
         Math.Abs(value) >= 100 || value == Math.Floor(value) ? "#,0" : Math.Abs(value) >= 10 ? "0.0" : Math.Abs(value) >= 1 ? "0.00" : "0.000", CultureInfo.InvariantCulture);
 }
 
-/// <summary>A scenario cannot go on; the message says why.</summary>
+/// <summary>Aborts a scenario.</summary>
 internal sealed class BenchException(string message) : Exception(message);

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>The results for programs: one JSON file a run, below the working directory.</summary>
+/// <summary>Writes one JSON result file per run, under the working directory.</summary>
 internal static class ResultFile
 {
     private static readonly string Folder = Path.Combine("artifacts", "bench");
@@ -14,7 +14,7 @@ internal static class ResultFile
         WriteIndented = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        // What never came about took for ever.
+        // The duration of something that never happened is infinity.
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
     };
 

@@ -1,7 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <param name="Settle">Before it is measured: the node compiles its hot paths, and uses up what it has armed ahead while it had less to do.</param>
-/// <param name="Seconds">For how long it is measured.</param>
+/// <param name="Settle">The warm-up time, in which the node compiles its hot paths and runs the attempts that it armed under lighter load.</param>
+/// <param name="Seconds">The length of the measurement.</param>
 internal sealed record Timing(TimeSpan Settle, int Seconds)
 {
     public Task SettleAsync() => Task.Delay(Settle, TimeProvider.System);
@@ -11,14 +11,14 @@ internal sealed record Timing(TimeSpan Settle, int Seconds)
     public Window NextWindow() => new((TimeProvider.System.GetUtcNow() + Settle + Window.Early).ToUnixTimeSeconds() + 1, Seconds);
 }
 
-/// <summary>The due times that are measured.</summary>
-/// <param name="From">The first, in Unix seconds.</param>
+/// <summary>The range of due times to measure.</summary>
+/// <param name="From">The first due time, in Unix seconds.</param>
 internal sealed record Window(long From, int Seconds)
 {
-    /// <summary>Meters are read this long before a whole second, when reading them makes nothing late.</summary>
+    /// <summary>Meters are read this long before a whole second, so that reading them delays no job.</summary>
     public static readonly TimeSpan Early = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The first that is not among them.</summary>
+    /// <summary>The exclusive end, in Unix seconds.</summary>
     public long To => From + Seconds;
 
     public Task BeginsAsync() => BeforeAsync(From);

@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>What certificates cost: one node schedules and another executes, so every order, report and record crosses, plainly and then by TLS.</summary>
+/// <summary>Measures the cost of TLS. The scheduler and the executor are separate nodes, so every order, report and record crosses the network.</summary>
 internal sealed class Tls(int jobs, Timing timing) : Scenario
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
@@ -34,7 +34,7 @@ internal sealed class Tls(int jobs, Timing timing) : Scenario
         return cost;
     }
 
-    // The executor has no other role: the gate looks into its messages, which it does not into those of a scheduler node.
+    // The executor has no other role, so its messages go through the authorization checks that scheduler nodes skip.
     private static async Task StartAsync(NodeUnderTest scheduler, NodeUnderTest executor, bool withTls)
     {
         string[] first = ["akka.cluster.roles=scheduler,api"];

@@ -1,6 +1,6 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Very many watchers of the event stream on a node of role api: what do they cost the node that schedules? Each second of work is told to all of them.</summary>
+/// <summary>Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber receives the events of all jobs.</summary>
 internal sealed class Watchers(int watchers, Timing timing) : Scenario
 {
     private const int EachSecond = 20;
@@ -48,7 +48,7 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
         }
         catch (OperationCanceledException)
         {
-            // It was told to leave.
+            // The measurement is over.
         }
     }
 }

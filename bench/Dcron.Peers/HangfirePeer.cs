@@ -4,7 +4,7 @@ using Hangfire.Server;
 
 namespace Dcron.Peers;
 
-/// <summary>Hangfire on PostgreSQL. More workers or more polling take the CPU from its scheduler; at its default poll of 15 s it keeps no such job.</summary>
+/// <summary>Hangfire on PostgreSQL. More workers or faster polling take CPU from its scheduler. At its default 15 s poll interval, it cannot run a job every second.</summary>
 public sealed class HangfirePeer : IPeer
 {
     public HangfirePeer(string database)
@@ -12,7 +12,7 @@ public sealed class HangfirePeer : IPeer
         GlobalConfiguration.Configuration.SetDataCompatibilityLevel(CompatibilityLevel.Version_180).UsePostgreSqlStorage(
             storage => storage.UseNpgsqlConnection(database),
             new PostgreSqlStorageOptions { EnableLongPolling = true, QueuePollInterval = TimeSpan.FromSeconds(5) });
-        // It runs until the process ends.
+        // The server runs until the process exits.
         _ = new BackgroundJobServer(new BackgroundJobServerOptions
         {
             WorkerCount = 8,
@@ -21,7 +21,7 @@ public sealed class HangfirePeer : IPeer
         });
     }
 
-    /// <summary>Asking for the due time would cost a query. The second in which the run was made is no earlier, which is in Hangfire's favour.</summary>
+    /// <summary>Uses the run's creation second as its due time, which saves a query. That second is never earlier, so the error favours Hangfire.</summary>
     public static void Noop(PerformContext context) => Starts.Note(new DateTimeOffset(context.BackgroundJob.CreatedAt.ToUniversalTime()));
 
     public Task AddAsync(IEnumerable<string> names)

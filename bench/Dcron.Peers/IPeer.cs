@@ -1,8 +1,8 @@
 namespace Dcron.Peers;
 
-/// <summary>A scheduler that runs.</summary>
+/// <summary>A running third-party scheduler.</summary>
 internal interface IPeer
 {
-    /// <summary>Jobs that are due on every whole second, and do nothing but tell <see cref="Starts"/>.</summary>
+    /// <summary>Adds jobs that are due every second and only record their start in <see cref="Starts"/>.</summary>
     Task AddAsync(IEnumerable<string> names);
 }

@@ -35,5 +35,5 @@ while (Console.ReadLine() is { } line)
     }
 }
 
-// Their threads would go on.
+// The schedulers' threads would otherwise keep the process alive.
 Environment.Exit(0);

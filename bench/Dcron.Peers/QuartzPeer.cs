@@ -2,7 +2,7 @@ using Quartz;
 
 namespace Dcron.Peers;
 
-/// <summary>Quartz.NET in memory, or clustered on PostgreSQL, with the settings that were fastest on two cores. Its batches follow the threads.</summary>
+/// <summary>Quartz.NET in memory, or clustered on PostgreSQL, with the settings that were fastest on two cores. Its batch size depends on the thread count.</summary>
 internal sealed class QuartzPeer(IScheduler scheduler) : IPeer
 {
     public static async Task<QuartzPeer> StartAsync(string? database, int threads)
@@ -27,7 +27,7 @@ internal sealed class QuartzPeer(IScheduler scheduler) : IPeer
 
     public async Task AddAsync(IEnumerable<string> names)
     {
-        // Few at a time: nothing fires while they are stored, and what piles up meanwhile would count against it.
+        // Use small batches: nothing fires while a batch is stored, and the backlog would count against Quartz.
         foreach (var some in names.Chunk(50))
         {
             await scheduler.ScheduleJobs(some.ToDictionary(

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Peers;
 
-/// <summary>How late each run was, in whole milliseconds, as Dcron's history has it.</summary>
+/// <summary>Records each run's lateness in whole milliseconds, the resolution of Dcron's history.</summary>
 internal static class Starts
 {
     private static readonly ConcurrentQueue<(uint Due, int Late)> All = new();

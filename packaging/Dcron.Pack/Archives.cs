@@ -2,7 +2,7 @@ using System.IO.Compression;
 
 namespace Dcron.Pack;
 
-/// <summary>tar.gz and zip. That of the connectors has the same folder at its top, so that it unpacks into the other.</summary>
+/// <summary>Writes the tar.gz and zip archives. The connectors archive has the same top-level directory, so it unpacks into the main one.</summary>
 internal static class Archives
 {
     private const int RegularFile = 0x8000;

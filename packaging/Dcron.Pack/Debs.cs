@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Dcron.Pack;
 
-/// <summary>The packages dcron, dcron-connectors and dcron-cron, from packaging/debian. Written without dpkg, so that any machine can.</summary>
+/// <summary>Builds the dcron, dcron-connectors and dcron-cron packages from packaging/debian. It does not use dpkg, so it works on any machine.</summary>
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
-    // Nothing runs from here: see postinst.
+    // A staging directory. Nothing runs from here: see postinst.
     private const string Unpacked = "usr/lib/dcron/unpacked";
 
-    // A drop-in cannot remove a dependency. So the unit's wait for the network is in this file, which dcron-cron diverts.
+    // A drop-in cannot remove a dependency, so the unit's network dependency is in this file, which dcron-cron diverts.
     private const string DropIn = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
 
     public void Write(Entry[] help)
@@ -56,7 +56,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
 
     private static bool WaitsForNetwork(string line) => line.EndsWith("=network-online.target\n", StringComparison.Ordinal);
 
-    // Without its head, which tells how to install it by hand.
+    // Omits the header comment, which describes manual installation.
     private static IEnumerable<string> Unit() => File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
         .Select(line => line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n");
 

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Dcron.Pack;
 
-/// <summary>A file in a package. Its mode is said here and not read from the disk, so that every machine and account packs the same.</summary>
+/// <summary>A file in a package. Its mode is explicit rather than read from disk, so that every machine and account builds the same package.</summary>
 internal sealed record Entry(string Name, Func<Stream> Open)
 {
     public const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
@@ -14,7 +14,7 @@ internal sealed record Entry(string Name, Func<Stream> Open)
 
     public UnixFileMode Mode { get; init; } = Readable;
 
-    /// <summary>Null: it is no symbolic link.</summary>
+    /// <summary>The symbolic link's target. Null for a regular file.</summary>
     public string? Target { get; init; }
 
     public long Length => Read(content => content.Length);
@@ -23,7 +23,7 @@ internal sealed record Entry(string Name, Func<Stream> Open)
 
     public static Entry Text(string name, string text) => new(name, () => new MemoryStream(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))));
 
-    /// <summary>A text of the folder packaging, with the line ends of Unix whatever git has made of them.</summary>
+    /// <summary>Reads a text file from the packaging directory, with Unix line endings regardless of git's conversion.</summary>
     public static Entry Source(string name, string file) => Text(name, File.ReadAllText(Path.Combine("packaging", file)));
 
     public static Entry Script(string name, string file) => Source(name, file) with { Mode = Executable };

@@ -3,13 +3,13 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Pack;
 
-/// <summary>An update of a native library can raise the glibc that the packages need, and nothing else would notice.</summary>
+/// <summary>Detects when an update of a native library raises the glibc version that the packages require.</summary>
 internal static partial class GlibcVersions
 {
-    /// <summary>As the deb and the manual state it.</summary>
+    /// <summary>The minimum version that the deb and the manual state.</summary>
     private static readonly Version Stated = new(2, 34);
 
-    /// <exception cref="IOException">A program or library in the directory needs a later one.</exception>
+    /// <exception cref="IOException">A program or library in the directory needs a later glibc version.</exception>
     public static void Check(string directory)
     {
         foreach (var file in Directory.GetFiles(directory).Where(file => Path.GetExtension(file) is "" or ".so"))

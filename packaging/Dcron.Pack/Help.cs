@@ -4,7 +4,7 @@ namespace Dcron.Pack;
 
 internal static class Help
 {
-    /// <summary>Man pages and completion as the programs themselves print them, named as they lie in a folder <c>share</c>.</summary>
+    /// <summary>Generates the man pages and shell completions by running the programs. Entry names start with <c>share/</c>.</summary>
     public static async Task<Entry[]> OfProgramsAsync(Plan plan)
     {
         var (cli, node) = (Path.Combine(plan.CompiledOf("Dcron.Cli"), "dcron.dll"), Path.Combine(plan.CompiledOf("Dcron.Node"), "dcrond.dll"));

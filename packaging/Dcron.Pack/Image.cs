@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace Dcron.Pack;
 
-/// <summary>An OCI image layout in one tar, of two layers: what packaging/image/base.sh takes from the distribution, and Dcron.</summary>
+/// <summary>Writes an OCI image layout as one tar with two layers: the base from packaging/image/base.sh, and Dcron.</summary>
 internal static class Image
 {
     private const string Media = "application/vnd.oci.image.";
 
-    /// <summary>Null: this machine cannot make one.</summary>
+    /// <summary>Null if this machine cannot build an image.</summary>
     public static string? Platform => File.Exists("/usr/bin/apt-get") ? Plan.ThisLinux : null;
 
     public static async Task WriteAsync(Plan plan, string architecture)
@@ -43,14 +43,14 @@ internal static class Image
             config = Descriptor(config, "config.v1+json"),
             layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
         }));
-        // A whole name, since containerd would not complete it, and so that nobody pulls a stranger's image in its place.
+        // The name is fully qualified, because containerd does not expand short names, and so that it cannot resolve to a third party's image.
         var (named, name) = (Descriptor(manifest, "manifest.v1+json"), $"localhost/dcron:{Plan.Version}");
         named["annotations"] = new Dictionary<string, string> { ["org.opencontainers.image.ref.name"] = name };
         return
         [
             Json("oci-layout", new { imageLayoutVersion = "1.0.0" }),
             Json("index.json", new { schemaVersion = 2, mediaType = Media + "index.v1+json", manifests = new[] { named } }),
-            // What 'docker load' reads where it does not keep its images in containerd.
+            // 'docker load' reads this file when Docker does not store its images in containerd.
             Json("manifest.json", new[] { new { Config = config.Name, RepoTags = new[] { name }, Layers = packed.Select(layer => layer.Name) } }),
             manifest, config, .. packed,
         ];

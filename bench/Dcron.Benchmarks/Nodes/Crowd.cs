@@ -15,7 +15,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Many linked executors in one process of this program. Each has the real actors and lines of its own, but no file of starts and no port.</summary>
+/// <summary>Simulates many linked executors in one child process. Each has the real actors and its own connections, but no start ledger file and no port.</summary>
 internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposable
 {
     public const string Verb = "as-crowd";
@@ -28,20 +28,20 @@ internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposa
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            // They stand for other machines, and are to take little of this one: each collection looks at a thread of every executor.
+            // Minimize their CPU use, because they simulate other machines. Each garbage collection scans a thread of every executor.
             Environment = { ["DOTNET_GCgen0size"] = "10000000", ["DOTNET_TieredPGO"] = "0", ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0" },
         })!;
 
     public int ProcessId => process.Id;
 
-    /// <summary>Until a scheduler has said hello to each.</summary>
+    /// <summary>Waits until every executor has received a scheduler's hello message.</summary>
     public async Task UntilGreetedAsync()
     {
         using var patience = new CancellationTokenSource(Schedulers.Patience, TimeProvider.System);
         if (await process.StandardOutput.ReadLineAsync(patience.Token) is not "" and var said) throw new BenchException(said ?? "a crowd has ended");
     }
 
-    /// <summary>From here on only a new hello counts.</summary>
+    /// <summary>Discards the hello messages received so far, so that the next wait detects a new scheduler.</summary>
     public Task ForgetAsync() => process.StandardInput.WriteLineAsync();
 
     public void Dispose()
@@ -51,7 +51,7 @@ internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposa
         process.Dispose();
     }
 
-    /// <summary>The life of that process, which ends with its input.</summary>
+    /// <summary>The child process's entry point. Returns when standard input closes.</summary>
     public static int Run(int first, int count, string[] set)
     {
         var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());

@@ -1,9 +1,9 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>The same jobs on ever more real executor processes; at last one more joins and is killed.</summary>
+/// <summary>Runs the same jobs on a growing number of real executor processes. Finally, one more joins and is killed.</summary>
 internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenario
 {
-    /// <summary>Started at once: more would starve the scheduler nodes beside them.</summary>
+    /// <summary>Starting more executors at once would starve the scheduler nodes of CPU.</summary>
     private const int Together = 6;
 
     private readonly List<NodeUnderTest> started = [];
@@ -30,7 +30,7 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
 
             report.Add("an executor: RSS", started.Average(executor => Measures.ResidentMiB(executor.RunningId)), "MiB");
             report.Add("an executor: of that its own", started.Average(executor => Measures.OwnMiB(executor.RunningId)), "MiB");
-            // In a pool without jobs, so that all lateness is that of the others.
+            // The extra executor joins a pool without jobs, so that only its effect on the others is measured.
             await schedulers.MeasureAsync(report, "one joins and dies", jobs, (timing with { Settle = TimeSpan.Zero }).NextWindow(), async () =>
             {
                 Start(node, "spare");
@@ -48,7 +48,7 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
     private void Start(NodeUnderTest seed, string pool)
     {
         started.Add(seed.Another());
-        // Any port: one that was free a moment ago may be the end of some line by now.
+        // Use an ephemeral port, because an outgoing connection may have taken the preselected one.
         started[^1].Begin(
         [
             "akka.cluster.roles=executor", $"dcron.node.name=worker-{started.Count:000}", $"dcron.node.tags.pool={pool}",

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Three nodes with the roles scheduler and api on one PostgreSQL. The scenario's own node is the youngest, and so outlives a takeover.</summary>
+/// <summary>Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so it survives the failover.</summary>
 internal sealed class Schedulers(NodeUnderTest asked) : IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -13,7 +13,7 @@ internal sealed class Schedulers(NodeUnderTest asked) : IAsyncDisposable
     private readonly NodeUnderTest second = asked.Another();
     private StoreUnderTest? store;
 
-    /// <summary>The one that schedules at first.</summary>
+    /// <summary>The initial active scheduler.</summary>
     public NodeUnderTest First { get; } = asked.Another();
 
     public IReadOnlyList<NodeUnderTest> All => [First, second, asked];
@@ -37,8 +37,8 @@ internal sealed class Schedulers(NodeUnderTest asked) : IAsyncDisposable
     public async Task<int> CountUpAsync() => (await asked.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
         .GetProperty("items").EnumerateArray().Sum(group => group.GetProperty("up").GetInt32());
 
-    /// <summary>Reports lateness, and what the scheduler nodes spend.</summary>
-    /// <param name="meanwhile">Is begun with the window.</param>
+    /// <summary>Reports lateness and the scheduler nodes' CPU use.</summary>
+    /// <param name="meanwhile">An action to start at the beginning of the window.</param>
     public async Task MeasureAsync(Report report, string stage, int jobs, Window window, Func<Task>? meanwhile = null)
     {
         await window.BeginsAsync();

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Thousands of simulated executors on real links: what they cost the scheduler nodes, idle and at work, and how a takeover goes.</summary>
+/// <summary>Measures what thousands of simulated linked executors cost the scheduler nodes: idle, under load and during a failover.</summary>
 internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenario
 {
-    /// <summary>With three lines each they stay below 4,096 open files.</summary>
+    /// <summary>With three connections per executor, a process stays below 4,096 open files.</summary>
     private const int InAProcess = 1250;
 
     public override string Title => $"links: {executors:#,0} simulated executors, {jobs:#,0} fires a second";
@@ -19,7 +19,7 @@ internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenar
         List<Crowd> crowds = [];
         try
         {
-            // One after the other: making them all at once would leave no processor to those that are in.
+            // Start one process at a time, or the executors that have already joined would get no CPU.
             foreach (var some in Enumerable.Range(0, executors).Chunk(InAProcess))
             {
                 crowds.Add(new Crowd(node, some[0], some.Length));
@@ -59,7 +59,7 @@ internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenar
     private async Task TakeOverAsync(Schedulers schedulers, List<Crowd> crowds, Report report)
     {
         foreach (var crowd in crowds) await crowd.ForgetAsync();
-        // Beyond what was armed before.
+        // Extend the window past the attempts that were armed before the failover.
         var window = new Timing(TimeSpan.Zero, timing.Seconds + (int)timing.Settle.TotalSeconds).NextWindow();
         await window.BeginsAsync();
         var since = Stopwatch.StartNew();

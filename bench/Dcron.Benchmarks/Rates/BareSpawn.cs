@@ -3,12 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>The least that runs a shell and takes its output: pipe, posix_spawn, read, waitpid.</summary>
+/// <summary>The baseline for running a shell and capturing its output: pipe, posix_spawn, read, waitpid.</summary>
 internal static class BareSpawn
 {
     private const int CloseOnExec = 0x80000;
 
-    /// <summary>How many ran in that time, in enough loops to keep every core busy.</summary>
+    /// <summary>Counts the shells that complete in the given time, using enough loops to keep every core busy.</summary>
     public static async Task<long> CountAsync(string command, TimeSpan time, long most)
     {
         var arguments = Texts(["/bin/sh", "-c", command]);

@@ -3,13 +3,13 @@ namespace Dcron.Benchmarks;
 /// <summary>One node with all roles.</summary>
 internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContender
 {
-    // The load goes on meanwhile, so a history that cannot follow does not catch up.
+    // The load continues during this wait, so a history that is too slow never catches up.
     private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(10);
 
     private StoreUnderTest? store;
     private int present;
 
-    /// <summary>Of the last measurement: bytes a fire, the collector's share of the time, seconds until the history had all.</summary>
+    /// <summary>From the last measurement: bytes allocated per fire, the GC pause fraction, history lag in seconds and peak RSS.</summary>
     public (double Allocated, double Paused, double Lag, double PeakMiB) Inside { get; private set; }
 
     public static string JobName(int number) => $"bench-{number:000000}";

@@ -1,9 +1,9 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Many no-op jobs, each due every second: does every due time run, how late, and at what cost?</summary>
+/// <summary>Measures completeness, lateness and cost for many no-op jobs that are each due every second.</summary>
 internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
 {
-    // The rate at which costs have targets: below it what a node does anyway weighs too much.
+    // The rate at which the cost targets apply. At lower rates, the node's fixed overhead dominates.
     public const int Yardstick = 10_000;
 
     private const int Sample = 20;

@@ -1,13 +1,13 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>More and more jobs that are due every second, until the node does not keep up.</summary>
+/// <summary>Adds jobs that are due every second, in steps, until the node cannot keep up.</summary>
 internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Scenario
 {
     public static readonly int[] Steps = [10_000, 20_000, 30_000, 40_000, 50_000, 75_000, 100_000];
 
     public override string Title => $"rate: the highest on {store}, {timing.Seconds} s at each step";
 
-    /// <summary>The last step that it kept; 0: not even the first.</summary>
+    /// <summary>Returns the highest step that the scheduler sustained, or 0 if it failed the first.</summary>
     public static async Task<int> ClimbAsync(IContender contender, string name, int[] steps, Timing timing, Report report, double? target = null)
     {
         await contender.StartAsync();

@@ -5,14 +5,14 @@ internal interface IContender : IAsyncDisposable
 {
     Task StartAsync();
 
-    /// <summary>Adds jobs until it has so many, lets it settle, and measures.</summary>
+    /// <summary>Adds jobs up to the given count, waits for the scheduler to settle, and measures.</summary>
     Task<Load> MeasureAsync(int jobs, Timing timing);
 }
 
-/// <summary>What a scheduler made of so many jobs.</summary>
-/// <param name="Kept">99 % of the due times started within a second; of Dcron it is asked besides that all are in its history.</param>
-/// <param name="Own">By its process, for each due time.</param>
-/// <param name="Server">By the server of its store, for each due time.</param>
+/// <summary>A scheduler's results at one job count.</summary>
+/// <param name="Kept">True if 99 % of the due times started within a second. Dcron must also have all of them in its history.</param>
+/// <param name="Own">Usage of the scheduler's process, per due time.</param>
+/// <param name="Server">Usage of the store's server, per due time.</param>
 internal sealed record Load(Runs Runs, bool Kept, Spent Own, Spent Server, double ResidentMiB)
 {
     public const int InTimeMillis = 1000;

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Another scheduler, in a process of bench/Dcron.Peers, which answers a line with a line.</summary>
+/// <summary>A third-party scheduler, hosted by bench/Dcron.Peers.</summary>
 internal sealed class PeerContender(string name, bool durable) : IContender
 {
-    // They arm nothing ahead: once their code is compiled, a further step shows at once.
+    // Peers do not arm attempts ahead, so after JIT warm-up a new step needs little time to settle.
     private static readonly TimeSpan WhenWarm = TimeSpan.FromSeconds(3);
 
     private readonly PeerProcess peer = PeerProcess.DotNet(name, durable);

@@ -1,9 +1,9 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>Other schedulers for .NET and Dcron, one after the other, with the same jobs, the same times and a new database each.</summary>
+/// <summary>Compares other .NET schedulers with Dcron in turn, with the same jobs, the same timing and a new database each.</summary>
 internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Scenario
 {
-    // Around what they keep on two cores, and on for larger machines.
+    // The steps are dense around the rates that the peers sustain on two cores, and continue for larger machines.
     private static readonly int[] QuartzSteps = [500, 750, 1000, 1250, 1500, 2000, 2500, 3000, 4000, 6000, 10_000];
     private static readonly int[] HangfireSteps = [10, 25, 50, 100, 150, 200, 300, 400, 600, 1000, 2000];
 

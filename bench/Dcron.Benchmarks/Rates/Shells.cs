@@ -1,13 +1,13 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>How many shells a second a bare loop starts; then a share of that is due on a node each second, and it is counted how many it finishes.</summary>
-/// <param name="most">No more jobs than these, however fast the loop is.</param>
+/// <summary>Measures how many shells per second a bare loop runs, then schedules a fraction of that rate on a node and counts completions.</summary>
+/// <param name="most">The maximum number of jobs, however fast the loop is.</param>
 internal sealed class Shells(int most, Timing timing) : Scenario
 {
     private const string Command = "echo hello";
     private const string Ended = "dcron_attempts_ended_total";
 
-    /// <summary>In percent of the bare loop. A little more than the target is due: planning runs that never start would take CPU from the others.</summary>
+    /// <summary>Percentages of the bare loop's rate. The offered load is only slightly above the target, because planning runs that never start wastes CPU.</summary>
     private const int Target = 75, Due = 80;
 
     public override string Title => $"shell: sh -c '{Command}' by a bare loop and by a node, {timing.Seconds} s each";

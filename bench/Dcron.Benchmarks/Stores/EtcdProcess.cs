@@ -5,7 +5,7 @@ using Grpc.Net.Client;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>One etcd on loopback, with its data in a temporary folder.</summary>
+/// <summary>An etcd server on loopback, with its data in a temporary directory.</summary>
 internal sealed class EtcdProcess : IAsyncDisposable
 {
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(30);
@@ -27,7 +27,7 @@ internal sealed class EtcdProcess : IAsyncDisposable
         ];
         process = Process.Start(new ProcessStartInfo("etcd", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false })
             ?? throw new BenchException("etcd did not start.");
-        // Read and forgotten, or it would wait for a reader.
+        // Discard the output, or etcd would block on a full pipe.
         process.OutputDataReceived += (_, _) => { };
         process.ErrorDataReceived += (_, _) => { };
         process.BeginOutputReadLine();
@@ -38,8 +38,8 @@ internal sealed class EtcdProcess : IAsyncDisposable
 
     public int ProcessId => process.Id;
 
-    /// <param name="more">Further arguments of etcd.</param>
-    /// <exception cref="BenchException">etcd is not installed, or does not serve.</exception>
+    /// <param name="more">Additional etcd arguments.</param>
+    /// <exception cref="BenchException">etcd is not installed, or does not become ready.</exception>
     public static async Task<EtcdProcess> StartAsync(params string[] more)
     {
         EtcdProcess etcd;
@@ -62,7 +62,7 @@ internal sealed class EtcdProcess : IAsyncDisposable
         return etcd;
     }
 
-    /// <summary>The size of the database's file, and what of it is in use, in MiB.</summary>
+    /// <summary>Returns the total and the used size of the database file, in MiB.</summary>
     public async Task<(double Size, double InUse)> DatabaseMiBAsync()
     {
         var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new StatusRequest());

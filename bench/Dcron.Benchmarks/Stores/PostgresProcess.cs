@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>One PostgreSQL on loopback, with its data in a temporary folder. Every commit waits for the disk.</summary>
+/// <summary>A PostgreSQL server on loopback, with its data in a temporary directory. Every commit is flushed to disk.</summary>
 internal sealed class PostgresProcess : IAsyncDisposable
 {
     private const string Debian = "/usr/lib/postgresql";
@@ -17,7 +17,7 @@ internal sealed class PostgresProcess : IAsyncDisposable
 
     public int ProcessId => server!.Id;
 
-    /// <exception cref="BenchException">It is not installed, or does not serve.</exception>
+    /// <exception cref="BenchException">PostgreSQL is not installed, or does not become ready.</exception>
     public static async Task<PostgresProcess> StartAsync()
     {
         var postgres = new PostgresProcess();
@@ -58,11 +58,11 @@ internal sealed class PostgresProcess : IAsyncDisposable
         ]);
         for (var line = ""; !line.Contains("ready to accept connections", StringComparison.Ordinal);)
             line = await server.StandardError.ReadLineAsync() ?? throw new BenchException($"postgres did not start: {line}");
-        // Read and forgotten, or it would wait for a reader.
+        // Discard the output, or the server would block on a full pipe.
         _ = server.StandardError.BaseStream.CopyToAsync(Stream.Null);
     }
 
-    // None of them runs as root.
+    // PostgreSQL's tools refuse to run as root, so drop privileges if necessary.
     private static string[] Tool(string name)
     {
         var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian).OrderDescending().Select(d => Path.Combine(d, "bin")) : [];

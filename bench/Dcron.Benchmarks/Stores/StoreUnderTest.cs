@@ -7,13 +7,13 @@ internal enum Store
     Etcd,
 }
 
-/// <summary>Where a node keeps journal and history: a server of this run, or the node's own files.</summary>
+/// <summary>The store for a node's journal and history: a server started for this run, or the node's own files.</summary>
 internal sealed class StoreUnderTest(IAsyncDisposable? server, int? process, string[] settings) : IAsyncDisposable
 {
-    /// <summary>As postgresql.conf and etcd.conf have them.</summary>
+    /// <summary>Node settings equivalent to postgresql.conf or etcd.conf.</summary>
     public IReadOnlyList<string> Settings => settings;
 
-    /// <summary>By the server so far.</summary>
+    /// <summary>The server's resource usage so far.</summary>
     public Spent Spent => process is { } id ? Spent.ByFamily(id) : default;
 
     public static async Task<StoreUnderTest> StartAsync(Store store)
