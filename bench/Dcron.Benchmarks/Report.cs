@@ -86,15 +86,40 @@ internal sealed class Report(string title)
 internal sealed record Figure(string Name, double Value, string Unit, double? Below, double? Exactly, double? AtLeast)
 {
     /// <summary>Null if the figure has no target.</summary>
-    public bool? Met => Below is { } below ? Value < below : Exactly is { } exactly ? Value == exactly : AtLeast is { } least ? Value >= least : null;
+    public bool? Met
+    {
+        get
+        {
+            if (Below is { } below) return Value < below;
+            if (Exactly is { } exactly) return Value == exactly;
+            if (AtLeast is { } least) return Value >= least;
+            return null;
+        }
+    }
 
-    public string Target => Below is { } below ? $"< {Text(below)}" : Exactly is { } exactly ? $"= {Text(exactly)}" : AtLeast is { } least ? $">= {Text(least)}" : "";
+    public string Target => this switch
+    {
+        { Below: { } below } => $"< {Text(below)}",
+        { Exactly: { } exactly } => $"= {Text(exactly)}",
+        { AtLeast: { } least } => $">= {Text(least)}",
+        _ => "",
+    };
 
     [JsonIgnore]
     public string ValueText => Text(Value);
 
-    private static string Text(double value) => value.ToString(
-        Math.Abs(value) >= 100 || value == Math.Floor(value) ? "#,0" : Math.Abs(value) >= 10 ? "0.0" : Math.Abs(value) >= 1 ? "0.00" : "0.000", CultureInfo.InvariantCulture);
+    private static string Text(double value)
+    {
+        var format = Math.Abs(value) switch
+        {
+            >= 100 => "#,0",
+            _ when value == Math.Floor(value) => "#,0",
+            >= 10 => "0.0",
+            >= 1 => "0.00",
+            _ => "0.000",
+        };
+        return value.ToString(format, CultureInfo.InvariantCulture);
+    }
 }
 
 /// <summary>Aborts a scenario.</summary>

@@ -37,8 +37,9 @@ internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposa
     /// <summary>Waits until every executor has received a scheduler's hello message.</summary>
     public async Task UntilGreetedAsync()
     {
-        using var patience = new CancellationTokenSource(Schedulers.Patience, TimeProvider.System);
-        if (await process.StandardOutput.ReadLineAsync(patience.Token) is not "" and var said) throw new BenchException(said ?? "a crowd has ended");
+        using var timeout = new CancellationTokenSource(Schedulers.Patience, TimeProvider.System);
+        var line = await process.StandardOutput.ReadLineAsync(timeout.Token);
+        if (line is not "") throw new BenchException(line ?? "a crowd has ended");
     }
 
     /// <summary>Discards the hello messages received so far, so that the next wait detects a new scheduler.</summary>
