@@ -25,7 +25,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A cluster of one node: the real scheduler, partitions, link, executor and directory, under a clock that the test drives. Only the history is played.</summary>
+/// <summary>Base class for a single-node cluster on a fake clock. The scheduler, partitions, link, executor and node directory are real, and only the history is faked.</summary>
 public abstract class OneNode : TestKit
 {
     private static readonly Config Roles = ConfigurationFactory.ParseString("""akka.cluster.roles = [scheduler, executor, "name:n1"]""");
@@ -49,7 +49,7 @@ public abstract class OneNode : TestKit
         Sys.ActorOf(Props.Create(() => new PlayedHistory()), ClusterPeers.HistoryName);
     }
 
-    // A stopped actor is known to have ended a moment before its name is free.
+    // Retries, because a stopped actor's name becomes free slightly after its termination is reported.
     private async Task<IActorRef> StartAsync(Props props, string name)
     {
         IActorRef actor = ActorRefs.Nobody;
@@ -74,7 +74,7 @@ public abstract class OneNode : TestKit
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)), ClusterPeers.ExecutorName);
     }
 
-    /// <summary>In place of the executor: whatever it is told comes to the test.</summary>
+    /// <summary>Starts a fake executor that forwards all messages to the test actor.</summary>
     private protected IActorRef PlayExecutor()
     {
         var test = TestActor;
@@ -106,11 +106,8 @@ public abstract class OneNode : TestKit
 
     private protected static Task<JobReply> PutAsync(IActorRef scheduler, JobDefinition job) => scheduler.Ask<JobReply>(new JobCommand.Put(job), Patience);
 
-    /// <summary>
-    /// Lets time pass until something is so; what follows from each moment is done before the next. How much passes is not said: members join
-    /// in their own time, which is not the test's.
-    /// </summary>
-    /// <param name="by">A job whose partition is up; null: all are.</param>
+    /// <summary>Advances the clock in steps until the condition holds. The simulated time that passes varies, because members join in real time.</summary>
+    /// <param name="by">A job whose partition is up, or null if all partitions are up.</param>
     private protected async Task UntilAsync(IActorRef scheduler, Func<Task<bool>> isSo, string what, string? by = null)
     {
         for (var waited = Stopwatch.StartNew(); !await isSo();)
@@ -125,11 +122,11 @@ public abstract class OneNode : TestKit
         for (var passed = TimeSpan.Zero; passed < time; passed += TimeSpan.FromMilliseconds(100))
         {
             Clock.Advance(TimeSpan.FromMilliseconds(100));
-            // The executor asks for its warrant, the directory gives it, the executor has it.
+            // Wait for a lease renewal: the executor's request, the directory's grant, and its receipt.
             await IdentifyAsync(ClusterPeers.ExecutorName);
             await IdentifyAsync(ClusterPeers.DirectoryName);
             await IdentifyAsync(ClusterPeers.ExecutorName);
-            // A list goes through the scheduler and every partition.
+            // A list query passes through the scheduler and every partition, so it waits for all of them.
             if (by is null) await scheduler.Ask<JobsListed>(new ListJobs(null, 1), Patience);
             else await FindAsync(scheduler, by);
         }
@@ -142,7 +139,7 @@ public abstract class OneNode : TestKit
         public Forwarder(IActorRef to) => ReceiveAny(m => to.Forward(m));
     }
 
-    /// <summary>Acknowledges all.</summary>
+    /// <summary>Acknowledges every record without storing it.</summary>
     private sealed class PlayedHistory : ReceiveActor
     {
         public PlayedHistory()

@@ -11,7 +11,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What the alerts feature reads from a partition, and what it gives back.</summary>
+/// <summary>The data that the alerts feature reads from a partition, and the alerts that it publishes back.</summary>
 public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly JobId Name = JobId.Of("a");

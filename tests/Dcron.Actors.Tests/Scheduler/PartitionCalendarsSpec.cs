@@ -16,7 +16,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     private static readonly CalendarId Name = CalendarId.Of("c");
     private static readonly CalendarDefinition Nothing = new() { Name = Name };
 
-    // The minute from 12:01, at the beginning of which the jobs of these tests are due.
+    // Excludes the minute from 12:01, when the jobs of these tests are due.
     private static readonly CalendarDefinition AMinute = Nothing with { Windows = [new CalendarWindow(ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Of("c")), TimeSpan.FromMinutes(1))] };
 
     private TestProbe Keeper => field ??= CreateTestProbe("keeper");
@@ -172,7 +172,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         return await asker.ExpectMsgAsync<JobFound>();
     }
 
-    // A question is answered when what was decided before it is in the journal.
+    // A query is answered only after all earlier decisions are in the journal.
     private async Task WrittenAsync(IActorRef partition) => await FindAsync(partition, "a");
 
     private static JobDefinition Named(string name, string schedule = "0 1 12 * * *") => Job(name, schedule) with { Calendars = [Name] };

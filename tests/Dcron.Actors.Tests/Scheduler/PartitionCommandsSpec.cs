@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>After the answer to a pause, an edit or a delete the old work does not start.</summary>
+/// <summary>Revoked work never starts after the reply to a pause, edit or delete.</summary>
 public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]

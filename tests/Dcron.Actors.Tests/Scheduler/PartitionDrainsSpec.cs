@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What becomes of the work of a node that somebody takes out of work.</summary>
+/// <summary>How a partition handles the attempts of a drained node.</summary>
 public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly Drains Drained = Drains.None.With(new Drain("n1", "new disk", "ada", Noon));

@@ -12,7 +12,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The two ends of the way from a job to those that run after it.</summary>
+/// <summary>Delivery of upstream results to dependent jobs, on both the sending and the receiving partition.</summary>
 public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly JobId A = JobId.Of("a");
@@ -117,7 +117,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         Assert.Equal(2, Events.OfType<JobEvent.ExecutionPlanned>().Count());
     }
 
-    // A person ran the parent in the second of its due time: the history is to tell both fates of that second.
+    // The parent ran manually in the same second as its due time, and the history must show both outcomes.
     [Fact]
     public async Task Records_by_its_suffix_what_it_skips()
     {
@@ -148,7 +148,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         await AdvanceToAsync(partition, Due.AddSeconds(3));
         var asked = await Owner.ExpectMsgAsync<Inquiry>();
         Assert.Equal((JobId.Of("gone"), X), (asked.Next, asked.Follower));
-        // The scheduler would bring it back; all three are in this partition.
+        // Route the inquiry back as the scheduler would. All three job names belong to this partition.
         partition.Tell(asked);
         partition.Tell(await Owner.ExpectMsgAsync<Inquiry>());
 
@@ -208,7 +208,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         Assert.Equal(7, (await Owner.ExpectMsgAsync<ParentsSaved>()).Reservation);
     }
 
-    /// <summary>A partition with job a, whose execution has ended and which x follows.</summary>
+    /// <summary>Starts a partition with job a, which has finished an execution and has the dependent job x.</summary>
     private async Task<IActorRef> EndedAsync()
     {
         Followers = Followers.Add(A, [X]);
@@ -219,7 +219,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         return partition;
     }
 
-    /// <summary>A partition with job x, which follows a.</summary>
+    /// <summary>Starts a partition with job x, which depends on job a.</summary>
     private async Task<IActorRef> FollowingAsync()
     {
         var partition = await StartAsync();

@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Kills, and what else goes from a partition to the executor that decides on overlap.</summary>
+/// <summary>Kills, and the other orders that a partition sends to the executor that enforces the overlap policy.</summary>
 public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]

@@ -11,7 +11,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What a partition still knows of what is over: deleted jobs, what runs of them, and executions that have just ended. So does the next one.</summary>
+/// <summary>A partition retains deleted jobs, their running attempts and recently finished executions, even across a failover.</summary>
 public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
@@ -52,7 +52,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).AnswerIn)).Closed);
     }
 
-    // The history was away: the first attempt is recorded there, and the second not yet.
+    // The history was unavailable, so it has the first attempt but not yet the second.
     [Fact]
     public async Task Knows_all_attempts_of_what_was_run_again_until_the_history_has_them()
     {
@@ -73,7 +73,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
             History.Reply(new RangeRead(new RecordedRange([new RecordedExecution(first.Id.Execution, [.. recorded.Select(Record)])], [])));
         }
 
-        // The answer of the history has a way of its own.
+        // The history's reply is not ordered with the test's messages, so poll.
         await AwaitConditionAsync(async () => (await ToldAsync()).Unrecorded.IsEmpty);
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).AnswerIn)).Closed);
 

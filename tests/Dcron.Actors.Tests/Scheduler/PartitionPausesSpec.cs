@@ -6,7 +6,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What a partition does with the pauses of a label's jobs and of all.</summary>
+/// <summary>How a partition applies label-wide and cluster-wide pauses.</summary>
 public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly PauseRules All = PauseRules.None.With(new PauseRule(null, "moving", "ada", Noon, null));

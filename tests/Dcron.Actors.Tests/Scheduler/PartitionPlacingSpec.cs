@@ -8,7 +8,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What a partition knows of how busy the nodes are, and what of waiting executions it shows.</summary>
+/// <summary>Placement by node load, and how executions that wait for a node are shown.</summary>
 public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly Target LessBusy = Target.AnyOneNode with { Place = PlacementPolicy.LeastRunning };
@@ -24,9 +24,9 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         for (var i = 1; i < 30; i++) await PutAsync(partition, Job($"a{i}") with { Target = LessBusy });
         partition.Tell(new NodeLoads([Said("n1", 20), Said("n2", 0)]));
 
-        // All thirty are planned in one round: the first twenty make up for what n1 had more, the rest is shared.
+        // All 30 are planned in one round. The first 20 go to n2 to match the load of n1, and the rest are split evenly.
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
-        // Answered when they are in the journal.
+        // The query returns once the plans are in the journal.
         await FindAsync(partition, "a0");
 
         var placed = Events.OfType<JobEvent.ExecutionPlanned>().CountBy(p => p.Attempts.Single().Node).ToDictionary(c => c.Key, c => c.Value);

@@ -9,7 +9,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Plan before due, record before arm.</summary>
+/// <summary>A partition plans attempts before their due time, and persists each plan before arming it.</summary>
 public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
@@ -19,7 +19,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         Ready(partition);
         await PutAsync(partition, Job("a"));
 
-        // Half a second more: whatever else starts on the whole second then is not held up.
+        // Planning runs half a second early, so that it does not delay work that starts on the whole second.
         await AdvanceToAsync(partition, Due.AddSeconds(-15).AddMilliseconds(-501));
         await NothingCameAsync(Link1);
         await AdvanceToAsync(partition, Due.AddSeconds(-15).AddMilliseconds(-500));

@@ -10,7 +10,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A partition that is started again: after a failed write, under the next term, from a snapshot.</summary>
+/// <summary>Partition recovery after a failed write, in a new term, and from a snapshot.</summary>
 public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Theory]
@@ -83,7 +83,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         Assert.DoesNotContain(new TermEntered(1), Entries);
     }
 
-    // It begins with the snapshot, and so never sees the entry by which the later term began.
+    // Recovery starts at the snapshot, so it never replays the entry that began the later term.
     [Fact]
     public async Task Does_not_start_under_a_term_that_is_over_from_a_later_snapshot_either()
     {

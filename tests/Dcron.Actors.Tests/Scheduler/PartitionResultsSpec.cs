@@ -8,7 +8,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What comes back from executors, and what happens to the work of those that do not come back.</summary>
+/// <summary>How a partition handles results, and the attempts of executors that are lost.</summary>
 public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly RetryPolicy Twice = new(2, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));

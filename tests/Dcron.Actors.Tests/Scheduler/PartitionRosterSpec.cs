@@ -12,7 +12,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What a partition keeps of which executors its jobs could have gone to.</summary>
+/// <summary>The roster: a partition's record of which executors were available to its jobs, and when.</summary>
 public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]

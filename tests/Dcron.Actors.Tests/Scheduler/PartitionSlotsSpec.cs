@@ -5,10 +5,10 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>How a partition takes the slots that its scheduler grants.</summary>
+/// <summary>How a partition uses the slots that the scheduler grants.</summary>
 public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    // The scheduler has taken it back by then, and may have given it to a job of another partition.
+    // The scheduler has reclaimed such a slot, and may have granted it to another partition.
     [Fact]
     public async Task Uses_no_slot_that_was_granted_before_it_came_up()
     {

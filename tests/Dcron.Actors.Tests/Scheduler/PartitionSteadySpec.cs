@@ -10,7 +10,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Jobs that fire each second, which a partition takes by a short cut.</summary>
+/// <summary>The partition's fast path for jobs that run every second.</summary>
 public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly DateTimeOffset First = Noon.AddSeconds(1);

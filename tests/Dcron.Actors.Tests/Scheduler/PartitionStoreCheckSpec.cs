@@ -5,7 +5,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 
 public sealed class PartitionStoreCheckSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    // It restarts by itself after a store failover, possibly from a stale replica.
+    // A partition restarts automatically after a store failover, and may recover from a stale replica.
     [Fact]
     public async Task A_recovered_partition_decides_nothing_until_the_node_has_checked_the_store()
     {

@@ -8,7 +8,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>An executor's ledger arrives with other tags than before.</summary>
+/// <summary>How a partition reacts when an executor's tags change.</summary>
 public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static JobDefinition InEurope => Job("a") with { Target = Job("a").Target with { Tags = NodeRoles.TagsOf(["tag:dc=eu"]) } };

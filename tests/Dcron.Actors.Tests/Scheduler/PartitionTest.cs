@@ -19,7 +19,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>One partition under a clock and over a store that the test has in hand, with probes for whoever it talks to.</summary>
+/// <summary>Base class for tests of one partition, with a fake clock, an in-memory store and a probe for each collaborator.</summary>
 public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Settings, "partition", output)
 {
     private protected static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -38,21 +38,20 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "s1" };
     private protected PartitionOptions Options { get; set; } = new();
 
-    /// <summary>What the owner tells of who follows whom.</summary>
+    /// <summary>The dependent jobs by parent, which the owner probe sends to a partition that starts.</summary>
     private protected ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     private protected ImmutableArray<object> Entries => Journal.Entries("partition-0");
 
     private protected IEnumerable<JobEvent> Events => Entries.OfType<PartitionEvents>().SelectMany(e => e.Events);
 
-    // That a reign ended is what these tests do themselves.
     private protected Props PropsOf(long term)
     {
         var (settings, options, owner, history, watchers, clock) = (Settings, Options, Owner.Ref, History.Ref, Watchers.Ref, Clock);
         return Props.Create(() => new PartitionActor(0, term, settings, options, owner, history, watchers, clock));
     }
 
-    /// <summary>A partition that is up.</summary>
+    /// <summary>Starts a partition and waits until it is up.</summary>
     private protected async Task<IActorRef> StartAsync(long term = 1)
     {
         var partition = Sys.ActorOf(PropsOf(term));
@@ -60,7 +59,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         return partition;
     }
 
-    /// <summary>The same behind a supervisor as the scheduler has it.</summary>
+    /// <summary>Starts a partition under a backoff supervisor, as the scheduler does.</summary>
     private protected async Task<IActorRef> StartSupervisedAsync()
     {
         var partition = Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(PropsOf(1), "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
@@ -68,7 +67,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         return partition;
     }
 
-    /// <summary>Ends this reign and begins the next.</summary>
+    /// <summary>Simulates a failover: stops the partition and starts a new one in the given term.</summary>
     private protected async Task<IActorRef> TakeOverAsync(IActorRef partition, long term = 2)
     {
         await WatchAsync(partition);
@@ -96,7 +95,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         return (await asker.ExpectMsgAsync<JobFound>()).Job;
     }
 
-    /// <summary>It is in charge; that one before it went down is said too.</summary>
+    /// <summary>Waits until the partition reports that it is up, and skips any earlier messages.</summary>
     private protected async Task UpAsync() => await Owner.FishForMessageAsync(m => m is PartitionUp);
 
     private protected void Ready(IActorRef partition, params LedgerEntry[] ledger) => partition.Tell(new NodeReady(N1, Link1.Ref, [.. ledger], 0, Session, []));
@@ -108,7 +107,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected static Report.Finished Finished(AttemptId id, Outcome outcome, DateTimeOffset at) =>
         new(id, new AttemptResult(outcome, outcome == Outcome.Succeeded ? 0 : 1, "", at, at));
 
-    /// <summary>A job of noon and a minute, armed on n1 and not started.</summary>
+    /// <summary>Saves a job that is due at 12:01, and returns its attempt once that is armed on n1.</summary>
     private protected async Task<ArmedAttempt> ArmedAsync(IActorRef partition, JobDefinition job)
     {
         Ready(partition);
@@ -117,7 +116,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         return (await OrderAsync<Order.Arm>(Link1)).Attempt;
     }
 
-    /// <summary>The only order that comes next.</summary>
+    /// <summary>Expects the next message to hold exactly one order.</summary>
     private protected static async Task<T> OrderAsync<T>(TestProbe link) where T : Order =>
         Assert.IsType<T>(Assert.Single((await link.ExpectMsgAsync<SendOrders>()).Orders));
 
@@ -126,20 +125,20 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         // A message that waits behind a write in flight would be handled at the new time. A query is answered after all earlier messages.
         if (!Journal.IsHeld) await FindAsync(partition, "no-such-job");
 
-        // It must have set its timer: one that is being set while time jumps is set by the time before.
+        // Let the partition set its timer first. A timer that is set during the jump would be based on the old time.
         await SettledAsync(partition);
         Clock.Advance(to - Clock.GetUtcNow());
         await SettledAsync(partition);
     }
 
-    /// <summary>It has done all that follows from what it was told, as far as no write is in flight.</summary>
+    /// <summary>Waits until the partition has processed all earlier messages, except those blocked by a write in flight.</summary>
     private protected static async Task SettledAsync(IActorRef partition)
     {
-        // A message of the actor to itself lies before the second question, and what follows from that before the third.
+        // The second round trip flushes the actor's messages to itself, and the third flushes their follow-ups.
         for (var i = 0; i < 3; i++) await partition.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
-    /// <summary>All that was sent to the probe by now has been expected.</summary>
+    /// <summary>Asserts that the probe has no unread messages.</summary>
     private protected static async Task NothingCameAsync(TestProbe probe)
     {
         var fence = new object();
@@ -156,7 +155,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
 
     private protected static AttemptId AttemptOf(string job, string node = "n1", int number = 1) => new(ExecutionId.Scheduled(JobId.Of(job), Due), node, number);
 
-    // A partition does nothing before it knows who follows its jobs.
+    // A partition does nothing until it knows the dependent jobs, so the probe sends them automatically.
     private TestProbe OwnerThatKnowsNoFollowers()
     {
         var owner = CreateTestProbe("owner");
