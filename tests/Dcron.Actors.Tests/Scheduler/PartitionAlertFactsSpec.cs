@@ -22,7 +22,7 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
     [InlineData(5, false, true)]
     [InlineData(4, false, false)]
     [InlineData(5, true, false)]
-    public async Task A_hung_run_is_found_without_an_SLA_by_durations_from_an_earlier_term(int successes, bool hasOwnLimit, bool fires)
+    public async Task Detects_a_hung_run_without_an_SLA_from_durations_of_an_earlier_term(int successes, bool hasOwnLimit, bool fires)
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -46,7 +46,7 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
     }
 
     [Fact]
-    public async Task A_job_view_carries_its_firing_alerts_but_not_those_of_an_earlier_job_with_its_name()
+    public async Task A_job_view_omits_alerts_of_an_earlier_job_with_the_same_name()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a", "@manually"));

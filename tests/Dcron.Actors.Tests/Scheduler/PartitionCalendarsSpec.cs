@@ -37,7 +37,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     [Fact]
-    public async Task Writes_only_what_changed_and_nothing_when_it_is_told_again()
+    public async Task Journals_only_changed_calendars_and_ignores_a_repeated_update()
     {
         var partition = await StartAsync();
         var other = new CalendarDefinition { Name = CalendarId.Of("other"), Weekly = [DayOfWeek.Sunday] };
@@ -55,7 +55,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     [Fact]
-    public async Task Takes_back_what_is_armed_for_a_due_time_that_is_now_excluded_and_acknowledges_after_the_answer()
+    public async Task Revokes_a_newly_excluded_attempt_before_acknowledging_the_calendar()
     {
         var partition = await StartAsync();
         Tell(partition, 1, Nothing);
@@ -77,7 +77,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     [Fact]
-    public async Task Acknowledges_at_the_deadline_and_names_the_node_that_has_not_answered()
+    public async Task Acknowledges_after_the_timeout_and_names_the_unresponsive_node()
     {
         var partition = await StartAsync();
         Tell(partition, 1, Nothing);
@@ -92,7 +92,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     [Fact]
-    public async Task Plans_by_the_calendars_of_its_journal_after_a_takeover()
+    public async Task Applies_journaled_calendars_after_a_failover()
     {
         var partition = await StartAsync();
         Tell(partition, 1, AMinute);
@@ -124,7 +124,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     [Fact]
-    public async Task Refuses_a_job_whose_calendar_does_not_exist_or_is_about_to_go()
+    public async Task Rejects_a_job_whose_calendar_is_missing_or_being_deleted()
     {
         var partition = await StartAsync();
         Assert.Contains("does not exist", (await ReplyAsync<JobReply.Refused>(partition, new JobCommand.Put(Named("a")))).Reason);
@@ -143,7 +143,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     [Fact]
-    public async Task Shows_the_next_due_times_that_run_and_those_that_are_excluded()
+    public async Task Shows_the_next_due_times_and_the_excluded_ones()
     {
         var partition = await StartAsync();
         Tell(partition, 1, AMinute);

@@ -9,7 +9,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Answers_a_pause_when_the_executor_has_disarmed_and_not_before()
+    public async Task Replies_to_a_pause_only_after_the_executor_has_disarmed()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -25,7 +25,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Answers_a_pause_after_the_timeout_and_names_the_node_that_did_not_confirm()
+    public async Task Replies_to_a_pause_after_the_timeout_and_names_the_unresponsive_node()
     {
         var partition = await StartAsync();
         await ArmedAsync(partition, Job("a"));
@@ -40,7 +40,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Answers_a_pause_that_came_too_late_when_it_is_refused()
+    public async Task Replies_to_a_pause_when_the_executor_refuses_to_disarm()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -69,7 +69,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Takes_no_answer_to_an_earlier_revocation_for_one_to_the_latest()
+    public async Task Ignores_the_reply_to_an_earlier_revocation()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -83,7 +83,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Does_not_revoke_what_is_known_to_have_started()
+    public async Task Does_not_revoke_a_started_attempt()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -112,7 +112,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Runs_a_repeated_request_to_run_once()
+    public async Task A_duplicate_run_request_starts_only_one_execution()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -128,7 +128,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Changes_nothing_for_a_definition_that_it_has_already()
+    public async Task Saving_an_unchanged_definition_writes_nothing()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
@@ -141,7 +141,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Says_so_when_there_is_no_such_job()
+    public async Task Replies_not_found_for_an_unknown_job()
     {
         var partition = await StartAsync();
 

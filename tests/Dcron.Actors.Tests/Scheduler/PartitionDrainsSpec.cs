@@ -11,7 +11,7 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
     private static readonly Drains Drained = Drains.None.With(new Drain("n1", "new disk", "ada", Noon));
 
     [Fact]
-    public async Task Moves_what_has_not_started_there()
+    public async Task Moves_pending_attempts_off_a_drained_node()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -25,7 +25,7 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Lets_what_runs_there_end()
+    public async Task Lets_running_attempts_finish_on_a_drained_node()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -41,7 +41,7 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Gives_it_nothing_when_it_starts_again_and_all_that_waits_when_it_may_work_again()
+    public async Task A_drained_node_gets_no_work_until_undrained_even_after_reconnecting()
     {
         var partition = await StartAsync();
         partition.Tell(Drained);

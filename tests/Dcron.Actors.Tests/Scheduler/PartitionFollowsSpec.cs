@@ -19,7 +19,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     private static readonly JobId X = JobId.Of("x");
 
     [Fact]
-    public async Task Tells_a_follower_of_an_end_until_it_has_heard()
+    public async Task Resends_the_upstream_result_until_the_dependent_job_acknowledges_it()
     {
         var partition = await EndedAsync();
 
@@ -34,7 +34,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Tells_it_again_after_a_takeover()
+    public async Task Resends_the_upstream_result_after_a_failover()
     {
         var partition = await EndedAsync();
         var told = await Owner.ExpectMsgAsync<ParentEnds>();
@@ -46,7 +46,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Says_nothing_of_an_end_that_is_not_durable()
+    public async Task Sends_an_upstream_result_only_after_persisting_it()
     {
         Followers = Followers.Add(A, [X]);
         var partition = await StartAsync();
@@ -63,7 +63,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Hears_of_an_end_only_when_that_is_durable()
+    public async Task Acknowledges_an_upstream_result_only_after_persisting_it()
     {
         var partition = await FollowingAsync();
         Journal.Hold();
@@ -81,7 +81,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Runs_once_when_it_dies_while_it_records_what_it_heard(bool written)
+    public async Task Runs_once_if_the_partition_stops_while_persisting_an_upstream_result(bool written)
     {
         var partition = await FollowingAsync();
         Journal.Hold();
@@ -106,7 +106,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Takes_what_a_lost_message_held_from_the_next()
+    public async Task Recovers_the_results_of_a_lost_message_from_the_next_one()
     {
         var partition = await FollowingAsync();
         await AdvanceToAsync(partition, Due.AddSeconds(1));
@@ -119,7 +119,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
 
     // The parent ran manually in the same second as its due time, and the history must show both outcomes.
     [Fact]
-    public async Task Records_by_its_suffix_what_it_skips()
+    public async Task Records_a_skipped_dependent_execution_under_its_suffix()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -135,7 +135,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Asks_whether_a_parent_that_it_waits_for_will_yet_say_something_and_goes_on_without_it()
+    public async Task Inquires_about_an_awaited_parent_and_skips_if_it_does_not_exist()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -157,7 +157,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Has_heard_what_is_for_a_job_that_is_gone()
+    public async Task Acknowledges_an_upstream_result_for_a_deleted_job()
     {
         var partition = await StartAsync();
 
@@ -168,7 +168,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Does_nothing_before_it_knows_who_follows_its_jobs()
+    public async Task Handles_no_commands_until_it_knows_the_dependent_jobs()
     {
         Owner.SetAutoPilot(new DelegateAutoPilot((_, _) => AutoPilot.KeepRunning));
         var partition = await StartAsync();
@@ -182,7 +182,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Tells_the_scheduler_which_parents_its_jobs_have()
+    public async Task Reports_the_parents_of_its_jobs_to_the_scheduler()
     {
         var partition = await FollowingAsync();
 
@@ -199,7 +199,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Answers_a_reservation_even_where_nothing_changed()
+    public async Task Confirms_a_reservation_even_if_the_job_is_unchanged()
     {
         var partition = await FollowingAsync();
 

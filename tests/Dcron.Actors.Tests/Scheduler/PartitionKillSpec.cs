@@ -13,7 +13,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Tells_the_executor_once_the_kill_is_durable()
+    public async Task Sends_a_kill_to_the_executor_after_persisting_it()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -28,7 +28,7 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
     [Theory]
     [InlineData(LedgerPhase.Armed)]
     [InlineData(LedgerPhase.Running)]
-    public async Task Tells_the_executor_again_after_a_takeover(LedgerPhase phase)
+    public async Task Resends_a_kill_after_a_failover(LedgerPhase phase)
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -42,7 +42,7 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
     }
 
     [Fact]
-    public async Task Ends_what_was_killed_and_never_reached_its_executor()
+    public async Task Cancels_a_killed_attempt_that_never_reached_its_executor()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -69,7 +69,7 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
     }
 
     [Fact]
-    public async Task Gives_the_executor_the_work_as_the_run_asked_for_it()
+    public async Task Sends_the_work_with_the_overrides_of_a_manual_run()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -84,7 +84,7 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
     }
 
     [Fact]
-    public async Task Shows_what_waits_for_another_and_for_which()
+    public async Task Shows_which_execution_a_queued_one_waits_for()
     {
         var partition = await StartAsync();
         Ready(partition);

@@ -15,7 +15,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Knows_a_deleted_job_and_what_runs_of_it_also_after_a_takeover()
+    public async Task Retains_a_deleted_job_and_its_running_execution_across_a_failover()
     {
         var partition = await StartAsync();
         var attempt = await ArmedAsync(partition, Job("a"));
@@ -35,7 +35,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Knows_all_attempts_of_what_has_just_ended_for_a_minute_also_after_a_takeover()
+    public async Task Briefly_retains_the_attempts_of_a_finished_execution_across_a_failover()
     {
         var partition = await StartAsync();
         var attempt = await ArmedAsync(partition, Job("a"));
@@ -54,7 +54,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
 
     // The history was unavailable, so it has the first attempt but not yet the second.
     [Fact]
-    public async Task Knows_all_attempts_of_what_was_run_again_until_the_history_has_them()
+    public async Task Retains_the_attempts_of_a_retried_execution_until_the_history_has_them()
     {
         var partition = await StartAsync();
         var first = await ArmedAsync(partition, Job("a") with { Retry = RetryPolicy.None with { Attempts = 2 } });
@@ -88,7 +88,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Knows_that_what_has_just_ended_had_waited_for_its_turn()
+    public async Task A_finished_execution_shows_the_start_time_after_its_overlap_wait()
     {
         var partition = await StartAsync();
         Ready(partition);

@@ -12,7 +12,7 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
     private static readonly PauseRules All = PauseRules.None.With(new PauseRule(null, "moving", "ada", Noon, null));
 
     [Fact]
-    public async Task Answers_when_what_was_armed_is_disarmed_and_not_before()
+    public async Task Confirms_a_pause_only_after_armed_attempts_are_disarmed()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -42,7 +42,7 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Knows_them_after_a_takeover_and_is_told_nothing_new()
+    public async Task Recovers_pauses_after_a_failover_and_ignores_a_repeated_update()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
@@ -58,7 +58,7 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Knows_them_from_a_snapshot()
+    public async Task Recovers_pauses_from_a_snapshot()
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();

@@ -14,7 +14,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     private static readonly Target LessBusy = Target.AnyOneNode with { Place = PlacementPolicy.LeastRunning };
 
     [Fact]
-    public async Task Places_by_what_the_nodes_say_and_by_what_it_has_placed_itself()
+    public async Task Balances_by_reported_load_plus_its_own_placements()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -34,7 +34,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Does_not_ask_how_busy_nodes_are_where_no_job_is_placed_by_it()
+    public async Task Requests_node_loads_only_if_a_job_is_placed_by_load()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
@@ -43,7 +43,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Shows_what_a_waiting_execution_waits_for()
+    public async Task Shows_why_an_execution_is_unplaced()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -58,7 +58,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     [Theory]
     [InlineData(true, "n1 n2")]
     [InlineData(false, "n1")]
-    public async Task A_new_one_waits_a_moment_for_all_executors_before_it_plans_a_job_for_all(bool secondReports, string nodes)
+    public async Task A_new_partition_briefly_waits_for_executors_before_planning_an_all_nodes_job(bool secondReports, string nodes)
     {
         Settings = Settings with { TakesLinks = true };
         var partition = await StartAsync();

@@ -13,7 +13,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Arms_an_attempt_arm_ahead_before_it_is_due_and_not_earlier()
+    public async Task Arms_an_attempt_at_the_arm_ahead_time_and_no_earlier()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -30,7 +30,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Orders_nothing_while_the_plan_is_not_in_the_journal()
+    public async Task Sends_no_order_until_the_plan_is_persisted()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -48,7 +48,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Answers_and_publishes_nothing_while_a_change_is_not_in_the_journal()
+    public async Task Neither_replies_nor_publishes_until_a_change_is_persisted()
     {
         var partition = await StartAsync();
         Journal.Hold();
@@ -66,7 +66,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Answers_no_query_by_what_is_not_in_the_journal()
+    public async Task Delays_queries_until_pending_changes_are_persisted()
     {
         var partition = await StartAsync();
         Journal.Hold();
@@ -97,7 +97,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Takes_what_comes_while_a_write_is_in_flight_into_one_further_write()
+    public async Task Batches_commands_that_arrive_during_a_write_into_the_next_write()
     {
         var partition = await StartAsync();
         var before = Entries.Length;
@@ -115,7 +115,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Skips_a_due_time_that_no_node_took_and_tells_the_history_until_it_has_it()
+    public async Task Skips_an_unplaced_due_time_and_resends_the_record_until_acknowledged()
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
@@ -144,7 +144,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Plans_nothing_on_a_node_that_cannot_be_reached()
+    public async Task Plans_nothing_on_an_unreachable_node()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -159,7 +159,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Runs_a_reboot_job_when_the_cluster_has_started_and_no_other()
+    public async Task Runs_only_reboot_jobs_when_the_cluster_starts()
     {
         var partition = await StartAsync();
         Ready(partition);

@@ -16,7 +16,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Comes_back_after_a_write_that_failed_with_all_that_was_written_before(bool rejected)
+    public async Task Recovers_all_earlier_changes_after_a_failed_write(bool rejected)
     {
         var partition = await StartSupervisedAsync();
         Ready(partition);
@@ -34,7 +34,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Plans_again_what_it_could_not_write()
+    public async Task Plans_again_after_failing_to_persist_a_plan()
     {
         var partition = await StartSupervisedAsync();
         Ready(partition);
@@ -52,7 +52,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Cannot_write_once_a_later_term_has_entered()
+    public async Task Cannot_write_once_a_later_term_has_begun()
     {
         var old = await StartAsync(1);
         Ready(old);
@@ -70,7 +70,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Does_not_start_under_a_term_that_is_over()
+    public async Task Does_not_start_with_a_stale_term()
     {
         var young = await StartAsync(2);
         await PutAsync(young, Job("a"));
@@ -85,7 +85,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
 
     // Recovery starts at the snapshot, so it never replays the entry that began the later term.
     [Fact]
-    public async Task Does_not_start_under_a_term_that_is_over_from_a_later_snapshot_either()
+    public async Task Does_not_start_from_the_snapshot_of_a_later_term()
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var young = await StartAsync(2);
@@ -100,7 +100,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Adopts_what_is_planned_and_its_executor_knows()
+    public async Task Adopts_a_planned_attempt_that_is_in_the_executor_ledger()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -117,7 +117,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Arms_again_what_is_planned_and_its_executor_does_not_know()
+    public async Task Rearms_a_planned_attempt_that_is_missing_from_the_executor_ledger()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -130,7 +130,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Disarms_what_an_executor_holds_and_no_job_has_open()
+    public async Task Disarms_a_ledger_entry_that_belongs_to_no_open_execution()
     {
         var partition = await StartAsync();
 
@@ -140,7 +140,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Moves_what_had_not_started_on_a_node_that_is_no_member_any_more()
+    public async Task Moves_a_pending_attempt_off_a_node_that_left_the_cluster()
     {
         var partition = await StartAsync();
         await ArmedAsync(partition, Job("a"));
@@ -153,7 +153,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Calls_lost_what_may_have_started_on_a_node_that_is_no_member_any_more()
+    public async Task Marks_a_possibly_started_attempt_lost_if_its_node_left_the_cluster()
     {
         var partition = await StartAsync();
         await ArmedAsync(partition, Job("a"));
@@ -167,7 +167,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Leaves_alone_what_is_armed_on_a_member()
+    public async Task Keeps_an_attempt_armed_on_a_node_that_is_still_a_member()
     {
         var partition = await StartAsync();
         await ArmedAsync(partition, Job("a"));
@@ -181,7 +181,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Asks_again_for_a_revocation_that_the_scheduler_before_it_had_not_heard_back_about()
+    public async Task Resends_an_unconfirmed_revocation_after_a_failover()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -197,7 +197,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Runs_the_latest_due_time_of_an_outage_and_records_that_the_others_are_skipped()
+    public async Task Runs_the_latest_due_time_of_an_outage_and_skips_the_others()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -213,7 +213,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Recovers_from_a_snapshot_and_keeps_two()
+    public async Task Recovers_from_a_snapshot_and_retains_two_snapshots()
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();
@@ -229,7 +229,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     }
 
     [Fact]
-    public async Task Keeps_in_a_snapshot_what_the_history_has_not_acknowledged()
+    public async Task Snapshots_include_records_that_the_history_has_not_acknowledged()
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();

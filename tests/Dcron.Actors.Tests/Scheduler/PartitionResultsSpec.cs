@@ -14,7 +14,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     private static readonly RetryPolicy Twice = new(2, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
 
     [Fact]
-    public async Task Acknowledges_a_result_when_it_is_in_the_journal_and_not_before()
+    public async Task Acknowledges_a_result_only_after_persisting_it()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -47,7 +47,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Acknowledges_a_result_of_a_job_that_it_does_not_know()
+    public async Task Acknowledges_a_result_for_an_unknown_job()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -60,7 +60,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     [Theory]
     [InlineData(Outcome.Failed)]
     [InlineData(Outcome.TimedOut)]
-    public async Task Arms_a_second_attempt_after_the_delay_when_the_first_has_failed(Outcome outcome)
+    public async Task Arms_a_delayed_retry_after_a_failure(Outcome outcome)
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a") with { Retry = Twice });
@@ -78,7 +78,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Moves_what_a_lost_node_had_not_started()
+    public async Task Moves_a_pending_attempt_off_a_lost_node()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -94,7 +94,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     [InlineData(Outcome.Skipped)]
     [InlineData(Outcome.Cancelled)]
     [InlineData(Outcome.Failed)]
-    public async Task Records_an_attempt_that_its_executor_ended_before_the_start(Outcome outcome)
+    public async Task Records_an_attempt_that_its_executor_ended_without_starting_it(Outcome outcome)
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -121,7 +121,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Calls_lost_what_a_lost_node_may_have_started_once_it_has_not_come_back_for_a_while_and_tells_the_history()
+    public async Task Records_a_possibly_started_attempt_as_lost_after_the_grace_period()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -139,7 +139,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Runs_what_a_lost_node_had_not_started_when_it_comes_back_and_knows_it()
+    public async Task Rearms_an_attempt_that_a_returning_node_had_not_started()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -153,7 +153,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Leaves_to_a_node_that_comes_back_what_it_says_it_had_started()
+    public async Task Keeps_an_attempt_that_a_returning_node_reports_as_started()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -169,7 +169,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Moves_at_once_what_was_to_start_after_a_node_had_certainly_stopped()
+    public async Task Immediately_moves_an_attempt_due_after_its_node_certainly_stopped()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -182,7 +182,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Runs_what_was_lost_again_elsewhere_where_the_job_says_so()
+    public async Task Reruns_a_lost_attempt_elsewhere_if_the_policy_is_rerun()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a") with { OnLost = OnLost.Rerun });
@@ -196,7 +196,7 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
     }
 
     [Fact]
-    public async Task Revokes_what_is_armed_on_a_node_that_is_about_to_stop_and_then_moves_it()
+    public async Task Revokes_and_then_moves_an_attempt_armed_on_a_leaving_node()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]
-    public async Task Writes_with_the_next_events_how_nodes_stand_and_nothing_when_nothing_is_decided()
+    public async Task Persists_roster_changes_only_together_with_the_next_job_events()
     {
         var partition = await StartAsync();
         var before = Entries.Length;
@@ -34,7 +34,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Says_how_a_node_stands_once_for_each_change()
+    public async Task Records_each_change_of_a_node_status_once()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -52,7 +52,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Keeps_a_node_that_has_come_back_when_its_earlier_process_is_gone()
+    public async Task Keeps_a_restarted_node_available_when_its_old_process_is_removed()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -64,7 +64,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Remembers_over_a_takeover_and_knows_then_only_whom_it_has_heard()
+    public async Task A_failover_keeps_the_roster_and_marks_unreported_nodes_as_unheard()
     {
         var partition = await StartAsync();
         Ready(partition);
@@ -82,7 +82,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Saves_a_return_grace_without_waiting_for_events_if_work_is_already_there()
+    public async Task Persists_a_return_grace_immediately_if_the_node_has_attempts()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("a"));
@@ -97,7 +97,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Tells_an_executor_when_it_was_chosen_and_what_a_run_was_asked_for_with()
+    public async Task An_arm_order_carries_the_planning_time_and_the_run_request()
     {
         var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), []);
         var partition = await StartAsync();

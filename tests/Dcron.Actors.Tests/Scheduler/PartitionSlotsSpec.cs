@@ -10,7 +10,7 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
 {
     // The scheduler has reclaimed such a slot, and may have granted it to another partition.
     [Fact]
-    public async Task Uses_no_slot_that_was_granted_before_it_came_up()
+    public async Task Ignores_a_slot_granted_before_the_partition_started()
     {
         Settings = Settings with { Limits = new SlotLimits(1, []) };
         var partition = Sys.ActorOf(PropsOf(1));

@@ -16,7 +16,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
     private static readonly DateTimeOffset First = Noon.AddSeconds(1);
 
     [Fact]
-    public async Task Arms_as_the_rules_do()
+    public async Task The_fast_path_arms_the_same_attempt_as_the_general_rules()
     {
         await SteadyAsync(1);
 
@@ -28,7 +28,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task The_next_term_knows_what_has_succeeded_and_a_repeated_report_counts_once()
+    public async Task A_duplicate_success_counts_once_and_survives_a_failover()
     {
         var partition = await SteadyAsync(1);
         Report(partition, Finished(Attempt(First), Outcome.Succeeded, First), Finished(Attempt(First), Outcome.Succeeded, First));
@@ -42,7 +42,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Of_many_it_tells_successes_when_asked_and_a_failure_by_itself()
+    public async Task With_many_jobs_publishes_failures_immediately_and_successes_on_request()
     {
         var partition = await SteadyAsync(JobFeed.MaxSteady + 2);
         var projection = CreateTestProbe();

@@ -30,7 +30,7 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
     }
 
     [Fact]
-    public async Task Leaves_an_armed_attempt_that_still_matches()
+    public async Task Keeps_an_armed_attempt_whose_node_still_matches()
     {
         var (partition, armed) = await ArmAsync(Job("a"));
 
