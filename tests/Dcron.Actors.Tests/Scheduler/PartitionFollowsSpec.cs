@@ -75,7 +75,8 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         Journal.LetGo();
 
         Assert.Equal(1, (await Owner.ExpectMsgAsync<EndsHeard>()).Number);
-        Assert.Equal((Due, Trigger.After), ((await OrderAsync<Order.Arm>(Link1)).Attempt is var armed ? armed.Id.Execution.Due : default, armed.Trigger));
+        var armed = (await OrderAsync<Order.Arm>(Link1)).Attempt;
+        Assert.Equal((Due, Trigger.After), (armed.Id.Execution.Due, armed.Trigger));
     }
 
     [Theory]

@@ -64,7 +64,8 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         Report(partition, Finished(armed.Id, Outcome.Failed, Due));
 
         var orders = (await Link1.ExpectMsgAsync<SendOrders>()).Orders;
-        Assert.Equal((OverlapPolicy.Queue, false), Assert.IsType<Order.Arm>(orders[0]).Attempt is var retry ? (retry.Overlap, retry.RetryPossible) : default);
+        var retry = Assert.IsType<Order.Arm>(orders[0]).Attempt;
+        Assert.Equal((OverlapPolicy.Queue, false), (retry.Overlap, retry.RetryPossible));
         Assert.Equal(new Order.Acknowledge(armed.Id), orders[1]);
     }
 
