@@ -145,7 +145,7 @@ public sealed class EventsApiSpec : ApiSpec
         return watcher;
     }
 
-    /// <summary>Reads the stream line by line, and lets the node's time pass while it waits.</summary>
+    /// <summary>Reads the event stream line by line, and advances the node's fake clock while it waits.</summary>
     private sealed class Watcher(HttpResponseMessage response, StreamReader lines, FakeTimeProvider clock) : IDisposable
     {
         public string? ContentType => response.Content.Headers.ContentType?.MediaType;

@@ -17,7 +17,7 @@ public sealed class HistoryApiSpec : ApiSpec
         await OpenAsync("backup", 3);
         await OpenAsync("report", 1);
         for (var i = 0; i < 4; i++) Keep("backup", Now.AddHours(-i), Outcome.Succeeded);
-        Keep("report", Now.AddMinutes(1), Outcome.Failed); // its retry is open
+        Keep("report", Now.AddMinutes(1), Outcome.Failed); // Its retry is still unfinished.
 
         var seen = new List<string>();
         string? cursor = null;
@@ -187,7 +187,7 @@ public sealed class HistoryApiSpec : ApiSpec
     private Task PutAsync(string job, string schedule) =>
         Host.PutJobAsync(job, Backup.Replace("0 3 * * *", schedule, StringComparison.Ordinal));
 
-    /// <summary>Of that job so many executions run, due one, two and more minutes from now.</summary>
+    /// <summary>Creates the job with <c>count</c> running executions, due at one-minute intervals from now.</summary>
     private async Task OpenAsync(string job, int count)
     {
         await PutAsync(job, "@manually");

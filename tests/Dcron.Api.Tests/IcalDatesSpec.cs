@@ -125,7 +125,7 @@ public sealed class IcalDatesSpec
         }, iter: 300);
     }
 
-    // Stands still: how long a busy machine takes must not be mistaken for a file that takes too long.
+    // A frozen clock, so that a busy test machine cannot trigger the parser's timeout.
     private static readonly FakeTimeProvider Clock = new();
 
     private static string Event(string lines, string more = "") =>

@@ -46,7 +46,7 @@ public sealed class JobListApiSpec : ApiSpec
             var page = (await Host.GetAsync("/api/jobs?limit=1" + query + (cursor.Length > 0 ? "&cursor=" + cursor : ""))).Json;
             Assert.Equal(expected.Length - names.Count, page.GetProperty("total").GetInt32());
             names.Add(page.GetProperty("items")[0].GetProperty("name").GetString()!);
-            // What has been read is deleted, and so is the place that the cursor names.
+            // Delete each job after reading it, so the cursor points to a job that is gone.
             Client.Forget(JobId.Of(names[^1]));
             cursor = page.GetProperty("next").GetString();
         }
@@ -90,7 +90,7 @@ public sealed class JobListApiSpec : ApiSpec
             Assert.Contains("alpha", answer.Text);
         }
 
-        // There may be one by now.
+        // Not 404: the job may have been created since the read model went stale.
         (await Host.GetAsync("/api/jobs/zulu")).AssertProblem(503, "scheduler-unavailable");
     }
 

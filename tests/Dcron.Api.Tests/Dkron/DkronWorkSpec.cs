@@ -5,7 +5,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>What the executors' keys become.</summary>
+/// <summary>How Dkron's <c>executor_config</c> keys map to a job's work.</summary>
 public sealed class DkronWorkSpec : DkronSpec
 {
     [Fact]
