@@ -17,7 +17,7 @@ public sealed class EventsApiSpec : ApiSpec
     private UpdateRing Ring => Host.Services.GetRequiredService<UpdateRing>();
 
     [Fact]
-    public async Task Tells_what_happens_as_it_happens()
+    public async Task Streams_every_event_type_in_order()
     {
         using var watch = await WatchAsync("/api/events");
         Assert.Equal(("text/event-stream", "no-store"), (watch.ContentType, watch.CacheControl));
@@ -51,7 +51,7 @@ public sealed class EventsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_only_what_the_watcher_wants()
+    public async Task Filters_events_by_type_and_by_job()
     {
         using var types = await WatchAsync("/api/events?type=node-up,term-began");
         using var job = await WatchAsync("/api/events?job=other");
@@ -65,7 +65,7 @@ public sealed class EventsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Goes_on_where_the_watcher_was()
+    public async Task Resumes_the_stream_after_the_Last_Event_ID()
     {
         Hear(Term(1), Term(2), Term(3));
         using var watch = await WatchAsync("/api/events", $"{Ring.Generation}-1");
@@ -76,7 +76,7 @@ public sealed class EventsApiSpec : ApiSpec
     [InlineData("elsewhere-3")]
     [InlineData("nonsense")]
     [InlineData("{0}-99")]
-    public async Task Says_that_some_were_missed_where_it_cannot_know(string last)
+    public async Task Sends_a_missed_event_for_an_unknown_Last_Event_ID(string last)
     {
         Hear(Term(1), Term(2), Term(3));
         using var watch = await WatchAsync("/api/events", string.Format(last, Ring.Generation));
@@ -87,7 +87,7 @@ public sealed class EventsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_that_some_were_missed_where_the_ring_is_shorter()
+    public async Task Sends_a_missed_event_when_the_ring_buffer_has_overflowed()
     {
         for (var i = 0; i <= UpdateRing.DefaultCapacity + 1; i++) Hear(Term(i));
         using var watch = await WatchAsync("/api/events", $"{Ring.Generation}-1");
@@ -96,14 +96,14 @@ public sealed class EventsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_that_it_lives_when_there_is_nothing_to_tell()
+    public async Task Sends_keep_alive_comments_on_an_idle_stream()
     {
         using var watch = await WatchAsync("/api/events");
         Assert.Equal(": still here", await watch.CommentAsync());
     }
 
     [Fact]
-    public async Task Shows_that_it_lives_also_while_others_are_told_of_much()
+    public async Task Sends_keep_alive_comments_while_all_events_are_filtered_out()
     {
         using var watch = await WatchAsync("/api/events?type=node-up");
         var comment = watch.CommentAsync();
@@ -121,7 +121,7 @@ public sealed class EventsApiSpec : ApiSpec
     [InlineData("type=", "valid types: job-changed, ")]
     [InlineData("job=NO", "must be")]
     [InlineData("from=1", "is not a known parameter")]
-    public async Task Refuses_what_it_does_not_know(string query, string remedy)
+    public async Task Rejects_an_invalid_query_with_a_hint(string query, string remedy)
     {
         var answer = await Host.GetAsync("/api/events?" + query);
         answer.AssertProblem(400, "invalid-query");

@@ -25,7 +25,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_an_open_execution_without_an_outcome()
+    public async Task Shows_an_unfinished_execution_without_an_outcome()
     {
         Keep(FakeClient.Now, outcome: null);
 
@@ -42,13 +42,13 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [InlineData("backup.20261324T070000Z")]
     [InlineData("backup.20261124T070000Z.")]
     [InlineData("..%2F..%2Fetc")]
-    public async Task Refuses_what_is_no_execution_id(string id)
+    public async Task Rejects_an_invalid_execution_id(string id)
     {
         (await Host.GetAsync("/api/executions/" + id)).AssertField("id", "invalid-name");
     }
 
     [Fact]
-    public async Task Says_that_nothing_is_known_of_an_execution()
+    public async Task Returns_404_for_an_unknown_execution()
     {
         var answer = await Host.GetAsync("/api/executions/backup.20261124T070000Z");
 
@@ -91,7 +91,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Theory]
     [InlineData("%2B")]
     [InlineData("+")]
-    public async Task Accounts_for_due_times_both_ends_included(string plus)
+    public async Task Accounting_includes_both_ends_of_the_time_range(string plus)
     {
         await Host.PutJobAsync("backup", Backup);
         var execution = ExecutionId.Scheduled(Job, FakeClient.Now);
@@ -118,7 +118,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Accounts_for_the_last_day_unless_told_otherwise()
+    public async Task Accounting_defaults_to_the_last_day()
     {
         await Host.PutJobAsync("backup", Backup);
 
@@ -128,7 +128,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Accounts_for_the_last_hours_where_the_last_day_is_too_much()
+    public async Task Accounting_shortens_the_default_range_when_a_day_exceeds_the_limit()
     {
         await Host.PutJobAsync("backup", Backup);
         Client.LongestAccount = TimeSpan.FromHours(3);
@@ -139,7 +139,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_to_account_where_even_the_last_hours_are_too_much()
+    public async Task Accounting_fails_when_even_the_shortened_range_exceeds_the_limit()
     {
         await Host.PutJobAsync("backup", Backup);
         Client.LongestAccount = TimeSpan.FromHours(1);
@@ -148,7 +148,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_a_window_that_is_too_much_when_it_was_asked_for()
+    public async Task Accounting_rejects_an_explicit_range_that_exceeds_the_limit()
     {
         await Host.PutJobAsync("backup", Backup);
         Client.LongestAccount = TimeSpan.FromHours(3);
@@ -168,7 +168,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [InlineData("to=2026-11-24T07:00:00Z&to=2026-11-24T07:00:00Z", "to")]
     [InlineData("from=2026-11-24T07:00:01Z&to=2026-11-24T07:00:00Z", "from")]
     [InlineData("form=2026-11-24T07:00:00Z", "form")]
-    public async Task Refuses_a_window_that_is_none(string query, string field)
+    public async Task Accounting_rejects_an_invalid_time_range(string query, string field)
     {
         await Host.PutJobAsync("backup", Backup);
 

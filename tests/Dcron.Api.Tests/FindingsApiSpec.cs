@@ -71,7 +71,7 @@ public sealed class FindingsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task The_job_list_says_when_it_is_outdated()
+    public async Task The_job_list_warns_when_it_is_outdated()
     {
         Keep(Job("j"))(Client);
         var endpoint = Host.Http.BaseAddress!.ToString();

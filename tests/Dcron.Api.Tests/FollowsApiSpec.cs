@@ -10,7 +10,7 @@ public sealed class FollowsApiSpec : ApiSpec
     private const string After = """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";
 
     [Fact]
-    public async Task Warns_of_parents_that_are_not_there_yet()
+    public async Task Warns_of_upstream_jobs_that_do_not_exist_yet()
     {
         await Host.PutJobAsync("backup", Backup);
 
@@ -25,7 +25,7 @@ public sealed class FollowsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_who_ran_after_a_job_that_is_deleted()
+    public async Task Deleting_a_job_warns_about_its_dependent_jobs()
     {
         await Host.PutJobAsync("backup", Backup);
         await Host.PutJobAsync("report", After);
@@ -39,7 +39,7 @@ public sealed class FollowsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Warns_of_a_job_that_no_node_can_run_wherever_it_is_shown()
+    public async Task Every_view_of_a_job_warns_when_no_node_can_run_it()
     {
         const string gpu = """{"schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"gpu":"a100"}}}""";
 
@@ -54,7 +54,7 @@ public sealed class FollowsApiSpec : ApiSpec
     private static IEnumerable<string> Warnings(JsonElement answer) => answer.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!);
 
     [Fact]
-    public async Task Shows_what_a_job_waits_for()
+    public async Task Shows_the_upstream_jobs_that_a_job_is_waiting_for()
     {
         await Host.PutJobAsync("report", After);
         var view = (await Client.FindJobAsync(JobId.Of("report"), CancellationToken.None))!;
@@ -66,7 +66,7 @@ public sealed class FollowsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Answers_a_circle_by_409_and_its_path()
+    public async Task Returns_409_with_the_path_of_a_dependency_cycle()
     {
         Client.Reply = new JobReply.Refused("after: 'a' would run after itself: a -> b -> a");
 

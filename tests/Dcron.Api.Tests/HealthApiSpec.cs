@@ -11,7 +11,7 @@ namespace Dcron.Api.Tests;
 public sealed class HealthApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Is_ready_when_the_scheduler_answers()
+    public async Task Is_ready_when_the_scheduler_responds()
     {
         var answer = await Host.GetAsync("/health/ready");
 
@@ -22,7 +22,7 @@ public sealed class HealthApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Warns_of_settings_that_differ_and_is_ready_all_the_same()
+    public async Task Warns_of_mismatched_settings_and_stays_ready()
     {
         Client.Nodes = [Client.Nodes[0] with { Disagreement = "its dcron.limits.cluster is 10, but 20 on b" }, Client.Nodes[1]];
 
@@ -35,7 +35,7 @@ public sealed class HealthApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_of_a_history_that_is_not_written_and_is_ready_all_the_same()
+    public async Task Warns_of_history_problems_and_stays_ready()
     {
         Client.Histories = [new HistoryHealth(null, null, 0, 0), new HistoryHealth("The disk is full.", FakeClient.Now, 3, 40)];
         Assert.Equal(("ok", "warning", "History writes have been failing since 2026-11-24 07:00:00Z. The disk is full."), await HistoryAsync());
@@ -58,7 +58,7 @@ public sealed class HealthApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_of_an_etcd_that_needs_somebody_before_it_takes_no_writes()
+    public async Task Warns_of_a_degraded_etcd_before_writes_fail()
     {
         Client.Store = new EtcdHealth(EtcdCondition.Degraded, "This etcd is not compacted.", []);
 
@@ -112,7 +112,7 @@ public sealed class HealthApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Is_not_ready_while_the_journal_takes_no_writes_and_says_so()
+    public async Task Is_not_ready_while_partitions_cannot_write_to_the_journal()
     {
         Client.PartitionsDown = 3;
 
@@ -136,7 +136,7 @@ public sealed class HealthApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Answers_probes_that_want_no_body()
+    public async Task Responds_to_HEAD_probes_without_a_body()
     {
         var answer = await Host.SendAsync(HttpMethod.Head, "/health/ready");
 

@@ -12,7 +12,7 @@ public sealed class HistoryApiSpec : ApiSpec
     private static readonly DateTimeOffset Now = FakeClient.Now;
 
     [Fact]
-    public async Task Lists_what_is_open_before_what_is_recorded_page_by_page()
+    public async Task Lists_unfinished_executions_before_finished_ones_across_pages()
     {
         await OpenAsync("backup", 3);
         await OpenAsync("report", 1);
@@ -39,7 +39,7 @@ public sealed class HistoryApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lists_only_what_is_open_or_only_what_has_ended_where_asked()
+    public async Task Filters_executions_by_open_or_ended_state()
     {
         await OpenAsync("backup", 1);
         await OpenAsync("report", 1);
@@ -53,7 +53,7 @@ public sealed class HistoryApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lists_what_runs_of_a_job_that_was_deleted()
+    public async Task Lists_running_executions_of_a_deleted_job()
     {
         await OpenAsync("backup", 1);
         Client.Projection.Left = (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Open;
@@ -65,7 +65,7 @@ public sealed class HistoryApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lists_what_was_begun_through_this_node_a_moment_ago()
+    public async Task Lists_a_just_started_execution_while_the_read_model_lags()
     {
         await OpenAsync("backup", 1);
         Client.Projection.Lags = true;
@@ -76,7 +76,7 @@ public sealed class HistoryApiSpec : ApiSpec
     [Theory]
     [InlineData("state=ended")]
     [InlineData("outcome=Failed")]
-    public async Task Refuses_a_place_among_those_that_are_open_in_a_list_without_them(string query)
+    public async Task Rejects_an_open_execution_cursor_when_listing_only_finished_executions(string query)
     {
         await OpenAsync("backup", 2);
         var cursor = (await Host.GetAsync("/api/executions?limit=1")).Json.GetProperty("next").GetString();
@@ -85,7 +85,7 @@ public sealed class HistoryApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Asks_the_history_for_what_was_asked_for()
+    public async Task Passes_every_filter_to_the_history_query()
     {
         await Host.GetAsync("/api/executions?job=backup&node=a&outcome=failed&outcome=Lost&trigger=catch-up&from=2026-11-24T06:00:00Z&to=2026-11-24T07:00:00Z");
 
@@ -107,14 +107,14 @@ public sealed class HistoryApiSpec : ApiSpec
     [InlineData("from=2026-11-24T07:00:01Z&to=2026-11-24T07:00:00Z", "from")]
     [InlineData("cursor=abc", "cursor")]
     [InlineData("outcomes=Failed", "outcomes")]
-    public async Task Refuses_a_question_that_is_none(string query, string field)
+    public async Task Rejects_an_invalid_execution_query(string query, string field)
     {
         (await Host.GetAsync("/api/executions?" + query)).AssertField(field, "invalid-query");
         Assert.Null(Client.Searched);
     }
 
     [Fact]
-    public async Task Counts_what_was_and_what_is_to_come()
+    public async Task The_timeline_counts_past_outcomes_and_planned_runs()
     {
         await PutAsync("often", "*/10 * * * *");
         await PutAsync("paused", "* * * * *");
@@ -137,7 +137,7 @@ public sealed class HistoryApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Plans_by_the_calendars_and_of_one_job_where_asked()
+    public async Task The_timeline_applies_calendars_and_the_job_filter_to_planned_runs()
     {
         await Host.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates": ["2026-11-24"]}""");
         await Host.PutJobAsync("excluded", """{"schedule": "@hourly", "work": {"kind": "shell", "command": "true"}, "calendars": ["holidays"]}""");
@@ -153,7 +153,7 @@ public sealed class HistoryApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_half_a_day_back_and_half_a_day_ahead_unless_told_otherwise()
+    public async Task The_timeline_defaults_to_12_hours_before_and_after_now()
     {
         var items = (await Host.GetAsync("/api/timeline")).Json.GetProperty("items");
 
@@ -170,11 +170,11 @@ public sealed class HistoryApiSpec : ApiSpec
     [InlineData("from=2026-11-24T07:00:00Z&to=2026-11-24T07:00:00Z", "from")]
     [InlineData("job=", "job")]
     [InlineData("until=2026-11-24T07:00:00Z", "until")]
-    public async Task Refuses_a_timeline_that_is_none(string query, string field) =>
+    public async Task Rejects_an_invalid_timeline_query(string query, string field) =>
         (await Host.GetAsync("/api/timeline?" + query)).AssertField(field, "invalid-query");
 
     [Fact]
-    public async Task Says_when_the_history_does_not_answer()
+    public async Task Returns_503_when_the_history_does_not_respond()
     {
         Client.Fault = new SchedulerUnavailableException("The history did not answer");
 

@@ -21,10 +21,10 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("1e999999")]
     [InlineData("{\"a\u0000\": 1}")]
     [InlineData("{\"description\": \"\u0000\"}")]
-    public async Task Refuses_a_body_that_is_no_JSON_object(string body) => await RefusesAsync(Encoding.UTF8.GetBytes(body), "invalid-json");
+    public async Task Rejects_a_body_that_is_not_a_JSON_object(string body) => await RefusesAsync(Encoding.UTF8.GetBytes(body), "invalid-json");
 
     [Fact]
-    public async Task Refuses_bytes_that_are_no_text() => await RefusesAsync([.. "{\"description\": \""u8, 0xC3, 0x28, .. "\"}"u8], "invalid-json");
+    public async Task Rejects_invalid_UTF8() => await RefusesAsync([.. "{\"description\": \""u8, 0xC3, 0x28, .. "\"}"u8], "invalid-json");
 
     [Fact]
     public async Task Refuses_text_in_UTF16() => await RefusesAsync(Encoding.Unicode.GetBytes(Backup), "invalid-json");
@@ -65,7 +65,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "labels": []}""", "labels")]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "startsAt": "tomorrow"}""", "startsAt")]
     [InlineData("""{"schedule": "@daily", "work": {"kind": "noop"}, "ephemeral": "yes"}""", "ephemeral")]
-    public async Task Refuses_a_document_by_the_name_of_the_field(string body, string field)
+    public async Task Rejects_an_invalid_job_document_and_names_the_field(string body, string field)
     {
         (await Host.PutJobAsync("backup", body)).AssertField(field);
         Assert.Empty(Client.Commands);
@@ -115,7 +115,7 @@ public sealed class HostileInputSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_a_body_that_is_not_declared_at_all_or_is_packed()
+    public async Task Rejects_a_body_that_is_compressed_or_has_no_content_type()
     {
         var undeclared = await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", new ByteArrayContent(Encoding.UTF8.GetBytes(Backup)));
         var packed = ApiHost.Json(Encoding.UTF8.GetBytes(Backup));
@@ -129,7 +129,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("application/json")]
     [InlineData("Application/JSON; charset=UTF-8")]
     [InlineData("application/vnd.dcron.job+json")]
-    public async Task Accepts_what_is_declared_as_JSON_in_any_spelling(string contentType) =>
+    public async Task Accepts_every_variant_of_the_JSON_content_type(string contentType) =>
         Assert.Equal(201, (await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(Encoding.UTF8.GetBytes(Backup), contentType))).Status);
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("%C3%28")]
     [InlineData("%25")]
     [InlineData("*")]
-    public async Task Refuses_a_name_outside_the_rule(string name)
+    public async Task Rejects_an_invalid_job_name_on_every_route(string name)
     {
         foreach (var (method, rest) in new[] { ("PUT", ""), ("GET", ""), ("DELETE", ""), ("POST", "/run"), ("POST", "/pause"), ("POST", "/resume"), ("GET", "/executions"), ("GET", "/accounting") })
         {
@@ -170,7 +170,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("executions?job=Nightly", "job", "invalid-query")]
     [InlineData("events?job=Nightly", "job", "invalid-query")]
     [InlineData("schedule/preview?schedule=@daily&name=Nightly", "name", "invalid-query")]
-    public async Task Names_the_name_that_was_probably_meant(string path, string field, string kind) =>
+    public async Task Suggests_a_valid_name_for_an_invalid_one(string path, string field, string kind) =>
         Assert.Contains("try 'nightly'", (await Host.GetAsync("/api/" + path)).AssertField(field, kind));
 
     [Theory]
@@ -191,7 +191,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("limt=5", "limt")]
     [InlineData("%00=5", "\0")]
     [InlineData("page=2", "page")]
-    public async Task Refuses_parameters_of_lists(string query, string field)
+    public async Task Rejects_invalid_pagination_parameters(string query, string field)
     {
         (await Host.GetAsync("/api/jobs?" + query)).AssertField(field, "invalid-query");
         (await Host.GetAsync("/api/jobs/backup/executions?" + query)).AssertField(field, "invalid-query");
@@ -205,7 +205,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("POST", "/api/jobs/backup/pause")]
     [InlineData("POST", "/api/jobs/backup/resume")]
     [InlineData("GET", "/api/executions/backup.20261124T070000Z")]
-    public async Task Refuses_parameters_where_there_are_none(string method, string path)
+    public async Task Rejects_query_parameters_on_routes_that_accept_none(string method, string path)
     {
         var answer = await Host.SendAsync(HttpMethod.Parse(method), path + "?force=true", method == "PUT" ? Backup : null);
 
@@ -221,7 +221,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("pause", """{"until": "tomorrow"}""", "until")]
     [InlineData("resume", """{"reason": "done"}""", "reason")]
     [InlineData("run", """{"forced": true}""", "forced")]
-    public async Task Refuses_small_bodies_by_the_name_of_the_field(string action, string body, string field)
+    public async Task Rejects_an_invalid_action_body_and_names_the_field(string action, string body, string field)
     {
         (await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/" + action, body)).AssertField(field);
         Assert.Empty(Client.Commands);

@@ -31,11 +31,11 @@ public sealed class IcalDatesSpec
     [InlineData("DTSTART;TZID=Europe/Berlin:20260501T000000\nDTEND;TZID=Europe/Berlin:20260502T000000\nRRULE:FREQ=YEARLY;UNTIL=20270430T220000Z", "2026-05-01 2027-05-01")]
     [InlineData("DTSTART;TZID=Europe/Berlin:20260501T000000\nDTEND;TZID=Europe/Berlin:20260502T000000\nRRULE:FREQ=YEARLY;COUNT=2\nEXDATE;TZID=Europe/Berlin:20270501T000000", "2026-05-01")]
     [InlineData("DTSTART;VALUE=DATE:20261225\nBEGIN:VALARM\nTRIGGER:-PT15M\nDURATION:PT5M\nEND:VALARM", "2026-12-25")]
-    public void Holds_the_days_of_whole_day_events(string lines, string days) =>
+    public void Extracts_the_dates_of_all_day_events(string lines, string days) =>
         Assert.Equal(days, string.Join(' ', Read(Event(lines)).Dates.Select(d => d.ToString("yyyy-MM-dd"))));
 
     [Fact]
-    public void Lets_an_event_move_one_occurrence_of_another()
+    public void RECURRENCE_ID_moves_one_occurrence_of_a_series()
     {
         var moved = "BEGIN:VEVENT\nUID:1\nRECURRENCE-ID;VALUE=DATE:20271225\nDTSTART;VALUE=DATE:20271227\nEND:VEVENT\n";
 
@@ -43,7 +43,7 @@ public sealed class IcalDatesSpec
     }
 
     [Fact]
-    public void Takes_midnight_of_the_calendars_zone_where_times_are_in_UTC()
+    public void Converts_UTC_times_to_the_time_zone_of_the_calendar()
     {
         var file = Event("DTSTART:20261224T230000Z\nDTEND:20261225T230000Z").Replace("PRODID:test", "PRODID:test\nX-WR-TIMEZONE:Europe/Berlin", StringComparison.Ordinal);
 
@@ -51,7 +51,7 @@ public sealed class IcalDatesSpec
     }
 
     [Fact]
-    public void Reads_blanks_at_the_ends_of_lines_as_nothing()
+    public void Ignores_trailing_whitespace()
     {
         var file = Event("DTSTART;VALUE=DATE:20261225\nDTEND;VALUE=DATE:20261227\nSUMMARY:x");
 
@@ -59,7 +59,7 @@ public sealed class IcalDatesSpec
     }
 
     [Fact]
-    public void Counts_what_it_leaves_out()
+    public void Counts_skipped_timed_and_cancelled_events()
     {
         var read = Read(Event("DTSTART:20261225T100000Z", "BEGIN:VEVENT\nUID:2\nDTSTART;VALUE=DATE:20261225\nSTATUS:cancelled\nEND:VEVENT\n"));
 
@@ -84,10 +84,10 @@ public sealed class IcalDatesSpec
     [InlineData("DTSTART:20261224T230000Z\nDTEND:20261225T230000Z\nX-MICROSOFT-CDO-ALLDAYEVENT:TRUE", "line 5: the event is marked as all-day")]
     [InlineData("DTSTART;VALUE=DATE:20261225\nEND:VEVENT", "line 8: END:VEVENT has no matching BEGIN")]
     [InlineData("nonsense", "line 5: 'nonsense' is not a valid iCalendar line")]
-    public void Says_what_is_wrong(string lines, string problem) => Assert.StartsWith(problem, Problem(Event(lines)), StringComparison.Ordinal);
+    public void Reports_the_line_and_cause_of_an_error(string lines, string problem) => Assert.StartsWith(problem, Problem(Event(lines)), StringComparison.Ordinal);
 
     [Fact]
-    public void Refuses_at_once_what_would_take_long()
+    public void Rejects_files_that_exceed_the_complexity_limits()
     {
         Assert.Contains("nested more than 4 deep", Problem(string.Concat(Enumerable.Repeat("BEGIN:VEVENT\n", 60_000))));
         Assert.Contains("more than 2000 events", Problem("BEGIN:VCALENDAR\n" + string.Concat(Enumerable.Repeat("BEGIN:VEVENT\nEND:VEVENT\n", 30_000))));
@@ -106,7 +106,7 @@ public sealed class IcalDatesSpec
     }
 
     [Fact]
-    public void Checks_its_timeout_within_a_series()
+    public void Enforces_the_timeout_while_expanding_a_series()
     {
         var slow = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
 
@@ -115,7 +115,7 @@ public sealed class IcalDatesSpec
     }
 
     [Fact]
-    public void Answers_any_mutilated_file_with_days_or_with_a_problem()
+    public void Returns_either_dates_or_an_error_for_any_corrupted_file()
     {
         var file = Event("DTSTART;VALUE=DATE:20001225\nDTEND;VALUE=DATE:20001227\nRRULE:FREQ=YEARLY;BYMONTH=12;COUNT=30\nEXDATE;VALUE=DATE:20271225\nSUMMARY:x");
         Gen.Select(Gen.Int[0, file.Length - 1], Gen.Int[0, 30], Gen.OneOf(Gen.String, Gen.OneOf("BEGIN:VEVENT\n", "END:VEVENT\n", "0", ":", ";", "RRULE:", "\n", "99999999999"))).Seeded().Sample((at, cut, put) =>

@@ -22,7 +22,7 @@ public sealed class JobListApiSpec : ApiSpec
     [InlineData("?sort=next", "delta alpha bravo charlie")]
     [InlineData("?sort=-last", "charlie bravo alpha delta")]
     [InlineData("?sort=state", "bravo alpha delta charlie")]
-    public async Task Lists_what_fits_in_the_order_that_is_asked_for(string query, string expected)
+    public async Task Filters_and_sorts_jobs_by_the_query(string query, string expected)
     {
         await KeepSomeAsync();
 
@@ -35,7 +35,7 @@ public sealed class JobListApiSpec : ApiSpec
     [InlineData("&sort=next")]
     [InlineData("&sort=-last")]
     [InlineData("&sort=-state&q=a")]
-    public async Task Pages_through_any_order_though_jobs_come_and_go(string query)
+    public async Task Paginates_in_every_sort_order_while_jobs_are_deleted(string query)
     {
         await KeepSomeAsync();
         var expected = (await NamesAsync("?limit=100" + query)).Split(' ');
@@ -64,11 +64,11 @@ public sealed class JobListApiSpec : ApiSpec
     [InlineData("colour=red", "colour")]
     [InlineData("q=a&q=b", "q")]
     [InlineData("cursor=AAAA", "cursor")]
-    public async Task Refuses_a_query_that_it_does_not_understand(string query, string field) =>
+    public async Task Rejects_an_invalid_query(string query, string field) =>
         (await Host.GetAsync("/api/jobs?" + query)).AssertField(field, "invalid-query");
 
     [Fact]
-    public async Task Refuses_the_cursor_of_another_order()
+    public async Task Rejects_a_cursor_from_another_sort_order()
     {
         await KeepSomeAsync();
         var cursor = (await Host.GetAsync("/api/jobs?limit=1&sort=next")).Json.GetProperty("next").GetString();
@@ -77,7 +77,7 @@ public sealed class JobListApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Reads_jobs_without_a_scheduler_and_says_how_old_they_are()
+    public async Task Serves_stale_jobs_with_their_age_when_no_scheduler_responds()
     {
         await KeepSomeAsync();
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
@@ -95,7 +95,7 @@ public sealed class JobListApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Asks_the_scheduler_for_one_job_though_nobody_tells_this_node_of_changes()
+    public async Task Fetches_a_single_job_from_the_scheduler_when_the_read_model_is_stale()
     {
         await KeepSomeAsync();
         Client.Projection.StaleSince = FakeClient.Now.AddSeconds(-41.5);
@@ -106,7 +106,7 @@ public sealed class JobListApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_a_job_though_the_scheduler_has_only_just_gone()
+    public async Task Falls_back_to_the_read_model_right_after_losing_the_scheduler()
     {
         await KeepSomeAsync();
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");

@@ -11,7 +11,7 @@ public sealed class JobsApiSpec : ApiSpec
     private static readonly JobId Job = JobId.Of("backup");
 
     [Fact]
-    public async Task Creates_a_job_and_says_where_it_is()
+    public async Task Creates_a_job_and_returns_its_location()
     {
         var answer = await Host.PutJobAsync("backup", Backup);
 
@@ -25,7 +25,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_that_an_identical_definition_changed_nothing_and_another_one_something()
+    public async Task Reports_whether_a_put_changed_the_definition()
     {
         await Host.PutJobAsync("backup", Backup);
 
@@ -52,7 +52,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_a_job_as_document_and_state()
+    public async Task Shows_the_definition_and_state_of_a_job()
     {
         var execution = ExecutionId.Scheduled(Job, FakeClient.Now);
         var attempt = new AttemptView(new AttemptId(execution, "a", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now.AddMilliseconds(1), Result: null);
@@ -78,7 +78,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_in_one_word_how_a_job_is()
+    public async Task Reports_a_scheduled_job_as_active_and_a_manual_job_as_idle()
     {
         await Host.PutJobAsync("backup", Backup);
         await Host.PutJobAsync("by-hand", Backup.Replace("0 3 * * *", "@manually"));
@@ -118,7 +118,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Runs_a_job_and_says_which_execution_that_is()
+    public async Task Runs_a_job_and_returns_the_execution_id()
     {
         await Host.PutJobAsync("backup", Backup);
 
@@ -131,7 +131,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_why_a_run_is_refused()
+    public async Task Returns_409_with_the_reason_when_a_run_is_rejected()
     {
         Client.Reply = new JobReply.Refused("The job is being revoked.");
 
@@ -141,7 +141,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Warns_that_a_run_may_have_begun_when_nobody_answers()
+    public async Task Warns_that_a_run_may_have_started_when_no_scheduler_responds()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
 
@@ -171,7 +171,7 @@ public sealed class JobsApiSpec : ApiSpec
     [InlineData("POST", "/resume")]
     [InlineData("GET", "/executions")]
     [InlineData("GET", "/accounting")]
-    public async Task Says_that_there_is_no_such_job(string method, string path)
+    public async Task Returns_404_for_an_unknown_job(string method, string path)
     {
         var answer = await Host.SendAsync(HttpMethod.Parse(method), "/api/jobs/nothing" + path);
 
@@ -179,7 +179,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_a_put_whose_job_was_deleted_at_once_what_happened()
+    public async Task Returns_404_when_the_job_is_deleted_right_after_the_put()
     {
         Client.Reply = new JobReply.Accepted(JobChange.Created, 1, []);
 
@@ -208,7 +208,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lists_a_hundred_jobs_unless_told_otherwise_and_a_thousand_at_most()
+    public async Task The_page_size_defaults_to_100_and_can_be_raised_to_1000()
     {
         var definition = (await CreateAsync()).Definition;
         foreach (var i in Enumerable.Range(0, 1100))
@@ -219,7 +219,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lists_nothing_as_an_empty_page()
+    public async Task Returns_an_empty_page_when_there_are_no_jobs()
     {
         var answer = await Host.GetAsync("/api/jobs");
 
@@ -227,7 +227,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Knows_names_of_any_script_by_their_escaped_path()
+    public async Task Supports_non_ASCII_job_names_in_escaped_paths()
     {
         var created = await Host.PutJobAsync(Uri.EscapeDataString("über-größe"), Backup);
 

@@ -9,7 +9,7 @@ namespace Dcron.Api.Tests.Dkron;
 public sealed class DkronWorkSpec : DkronSpec
 {
     [Fact]
-    public async Task Runs_a_command_with_a_shell_when_the_key_says_so()
+    public async Task Runs_a_command_in_a_shell_when_the_shell_key_is_true()
     {
         var job = await DefineAsync("shell", """{"command":"a | b","shell":"true","env":"A=1,B=x=y","cwd":"/srv","timeout":"90s","payload":"aGk=","su":"www-data"}""");
         var work = Assert.IsType<ShellWork>(job.Work);
@@ -23,7 +23,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("""{"command":"echo 'a b' c","shell":"false"}""")]
     [InlineData("""{"command":"echo 'a b' c","shell":"yes"}""")]
     [InlineData("""{"command":"echo 'a b' c","shell":"","env":"","cwd":"","timeout":"","mem_limit_kb":"","project":"","allowed_exitcodes":""}""")]
-    public async Task Starts_the_words_of_a_command_without_one(string config)
+    public async Task Splits_the_command_into_arguments_when_the_shell_key_is_not_true(string config)
     {
         Assert.Equal(["echo", "a b", "c"], Assert.IsType<ShellWork>((await DefineAsync("shell", config)).Work).Arguments);
     }
@@ -32,7 +32,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("200ms", 1)]
     [InlineData("1h", 3600)]
     [InlineData("0s", null)]
-    public async Task Limits_the_time_of_a_command(string timeout, int? seconds)
+    public async Task Maps_the_timeout_key_to_the_job_timeout(string timeout, int? seconds)
     {
         Assert.Equal(seconds, (int?)(await DefineAsync("shell", $$"""{"command":"x","timeout":"{{timeout}}"}""")).Timeout?.TotalSeconds);
     }
@@ -43,13 +43,13 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("1.5GB", 1536L << 20)]
     [InlineData("2 KB", 1L << 20)]
     [InlineData("0", null)]
-    public async Task Limits_the_memory_of_a_command(string limit, long? bytes)
+    public async Task Maps_the_mem_limit_key_to_the_memory_limit(string limit, long? bytes)
     {
         Assert.Equal(bytes, ((ShellWork)(await DefineAsync("shell", $$"""{"command":"x","mem_limit":"{{limit}}"}""")).Work).MemoryLimit);
     }
 
     [Fact]
-    public async Task Sends_a_request_with_all_keys()
+    public async Task Maps_every_key_of_the_HTTP_executor()
     {
         var job = await DefineAsync("http", """
             {"method":"post","url":"https://example.org/x","headers":"[\"X-A: b:c\",\"Accept: text/plain\"]","body":"{}","timeout":"7","expectCode":"200,206","expectBody":"^ok",
@@ -66,7 +66,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [Theory]
     [InlineData("""{"method":"GET","url":"http://example.org"}""")]
     [InlineData("""{"method":"GET","url":"http://example.org","expectCode":"","timeout":"soon"}""")]
-    public async Task Takes_any_status_within_30_seconds_where_nothing_else_is_said(string config)
+    public async Task HTTP_jobs_default_to_any_status_and_a_30_second_timeout(string config)
     {
         var job = await DefineAsync("http", config);
 
@@ -74,11 +74,11 @@ public sealed class DkronWorkSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Takes_the_codes_of_expectCode_whatever_stands_between_them() =>
+    public async Task Parses_expectCode_with_any_separator() =>
         Assert.Equal([200, 201], ((HttpWork)(await DefineAsync("http", """{"method":"GET","url":"http://x","expectCode":"200;201"}""")).Work).ExpectedStatus);
 
     [Fact]
-    public async Task Sends_a_request_without_headers_that_it_cannot_read_and_says_so_in_the_output()
+    public async Task Drops_unparsable_headers_and_warns_in_the_output()
     {
         var work = (HttpWork)(await DefineAsync("http", """{"method":"GET","url":"http://x","headers":"Content-Type:application/json,User-Agent:Dkron"}""")).Work;
 
@@ -87,7 +87,7 @@ public sealed class DkronWorkSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Reads_work_anew_that_could_not_run_when_it_was_sent()
+    public async Task Saving_again_reparses_work_that_an_earlier_release_could_not_run()
     {
         const string config = """{"method":"GET","url":"http://x","headers":"a:b"}""";
         await CreateAsync(Job("http", config));
@@ -99,7 +99,7 @@ public sealed class DkronWorkSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Keeps_a_password_of_the_url_as_a_header()
+    public async Task Moves_URL_credentials_to_an_Authorization_header()
     {
         var work = (HttpWork)(await DefineAsync("http", """{"method":"GET","url":"http://me:p%40ss@example.org/x"}""")).Work;
 
@@ -120,7 +120,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("http", """{"method":"GET","url":"http://x","headers":"[\"sk_live_1\"]"}""", "executor http: the header '***' has no colon")]
     [InlineData("http", """{"method":"GET","url":"ftp://me:hush@x"}""", "executor http: 'ftp://me:***@x' is not an absolute http or https address")]
     [InlineData("http", """{"method":"GET","url":"http://x","expectCode":"2xx"}""", "executor http: expectCode '2xx' names no status code")]
-    public async Task Accepts_what_Dkron_accepts_and_lets_each_run_fail_with_the_reason(string executor, string config, string reason)
+    public async Task Accepts_an_unrunnable_executor_config_and_records_the_failure_reason(string executor, string config, string reason)
     {
         Assert.Equal(reason, Assert.IsType<ForeignWork>((await DefineAsync(executor, config)).Work).Reason);
     }
@@ -129,7 +129,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("""{"command":"x","su":"www-data:www"}""", "su names a group")]
     [InlineData("""{"command":"x","mem_limit":"lots"}""", "Error parsing job memory limit value")]
     [InlineData("""{"command":"x","env":"DCRON_JOB=x"}""", "is set by Dcron itself")]
-    public async Task Refuses_what_it_could_only_ignore(string config, string message)
+    public async Task Rejects_executor_settings_that_cannot_be_honored(string config, string message)
     {
         var answer = await PostAsync("/v1/jobs", Job("shell", config));
 
@@ -138,7 +138,7 @@ public sealed class DkronWorkSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Says_what_is_kept_without_effect()
+    public async Task Returns_notes_for_settings_that_have_no_effect()
     {
         var answer = await PostAsync("/v1/jobs", Job("shell", """{"command":"a | b","mem_limit":"512MB"}""").Replace("{\"name\"", "{\"processors\":{\"slack\":{},\"files\":{\"log_dir\":\"logs\"}},\"name\"", StringComparison.Ordinal));
 
@@ -150,7 +150,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("shell", """{"command":"echo 'a b'","env":"B=1,A=2","timeout":"90s","unknown":"kept","mem_limit":"1GB"}""")]
     [InlineData("http", """{"method":"get","url":"http://u:p@example.org","headers":"[ \"b: 1\",\"a:2\" ]","debug":"1"}""")]
     [InlineData("rabbitmq", """{"queue.name":"q","message.body":"x"}""")]
-    public async Task Gives_every_key_back_as_it_was_written(string executor, string config)
+    public async Task Returns_every_executor_config_key_unchanged(string executor, string config)
     {
         await CreateAsync(Job(executor, config));
         var read = (await GetAsync("/v1/jobs/j")).Json;
@@ -160,7 +160,7 @@ public sealed class DkronWorkSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Shows_what_the_job_does_now_when_a_native_client_has_changed_it()
+    public async Task Executor_config_reflects_an_edit_through_the_native_API()
     {
         await CreateAsync(Job("shell", """{"command":"old","unknown":"kept"}"""));
         var view = (await Client.FindJobAsync(JobId.Of("j"), default))!;
