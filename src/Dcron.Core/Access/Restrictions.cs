@@ -5,14 +5,14 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;
 
-/// <summary>Optional limits beyond roles and labels. The defaults restrict nothing. Each method gives the reason for a refusal, or null.</summary>
+/// <summary>Optional limits beyond roles and labels. The defaults restrict nothing. Each <c>WhyNot</c> method returns the reason for a denial, or null.</summary>
 public sealed record Restrictions
 {
     public const int HighestPriority = 100;
 
     public static readonly Restrictions None = new();
 
-    /// <summary>Only an administrator lifts or replaces an administrator's pause, or runs a job during it.</summary>
+    /// <summary>Only an administrator can lift or replace an administrator's pause, or run a job during it.</summary>
     public bool ProtectAdminPauses { get; init; }
 
     /// <summary>Callers limited to labels may run jobs while all jobs are paused.</summary>
@@ -24,10 +24,10 @@ public sealed record Restrictions
     /// <summary>Callers limited to labels may set <c>ignoreBlackouts</c>.</summary>
     public bool IgnoreBlackouts { get; init; } = true;
 
-    /// <summary>The domains that callers limited to labels may use in <c>owner.email</c>; empty: any.</summary>
+    /// <summary>The domains that callers limited to labels may use in <c>owner.email</c>. Empty allows any.</summary>
     public ImmutableArray<string> OwnerEmailDomains { get; init; } = [];
 
-    /// <summary>Whether the pauses that are in force can matter to what the caller may do.</summary>
+    /// <summary>Whether active pauses can restrict this caller.</summary>
     public bool ConcernPauses(Caller caller) => IsBoundByAdminPauses(caller) || (caller.IsLimited && !RunDuringPause);
 
     public string? WhyNotChange(Caller caller, Pause? own) =>
@@ -45,7 +45,7 @@ public sealed record Restrictions
             : rules.Where(rule => rule.Holds(job.Definition)).Select(rule => WhyNotChange(caller, rule)).Prepend(WhyNotChange(caller, job.Pause))
                 .FirstOrDefault(why => why is not null);
 
-    /// <param name="stored">Values that the job already has may stay: somebody with wider rights may have set them.</param>
+    /// <param name="stored">The current definition. Its values remain allowed, because a caller with more rights may have set them.</param>
     public string? WhyNotPut(Caller caller, JobDefinition job, JobDefinition? stored)
     {
         if (!caller.IsLimited) return null;
@@ -61,7 +61,7 @@ public sealed record Restrictions
 
     private bool IsBoundByAdminPauses(Caller caller) => ProtectAdminPauses && !caller.May(Right.Administer);
 
-    // Plain addresses only: with display names, comments and routes, a mail server may read another domain out of the text.
+    // Accept only plain addresses: a display name, comment or route could make a mail server see a different domain.
     private bool IsInAllowedDomain(string address) =>
         address.Split('@') is [var local, var domain] && local.All(c => char.IsLetterOrDigit(c) || c is '.' or '_' or '-' or '+' or '\'')
         && OwnerEmailDomains.Contains(domain, StringComparer.OrdinalIgnoreCase);

@@ -7,8 +7,8 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <summary>The API token that somebody asks for.</summary>
-/// <param name="Lasts">Null: it has no end.</param>
+/// <summary>A request for a new API token.</summary>
+/// <param name="Lasts">The token's lifetime, or null for no expiry.</param>
 public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabel> Labels, TimeSpan? Lasts)
 {
     private const int LongestName = 64;
@@ -19,7 +19,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(3650);
 
-    /// <summary>Reads <c>name</c>, <c>role</c>, <c>labels</c> and <c>for</c>. Null: there are problems.</summary>
+    /// <summary>Reads <c>name</c>, <c>role</c>, <c>labels</c> and <c>for</c>. Returns null if there are problems.</summary>
     public static TokenRequest? Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
@@ -47,7 +47,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
         var name = document.Text("name", new TextRule(LongestName, "deploy")) ?? "";
         var role = RoleWords.Read(document.Text("role", new TextRule(LongestName, "viewer")) ?? "");
         var labels = document.Map("labels", MaxLabels, JobLabel.ValueRule, LabelsExample, key => key.Contains('=') ? "must not contain '='" : null);
-        // Elsewhere null means absent; here that would widen the token.
+        // Elsewhere a null value means absent, but dropping a label would widen the token's scope.
         if (labels is not null && labels.Count < document.Take("labels")?.GetPropertyCount()) document.Wrong("labels", "must all have a value", LabelsExample);
         var endless = document.Take("for") is { } given && JobDocumentObject.IsWord(given, "ever");
         TimeSpan? lasts = endless ? null : document.Duration("for", Shortest, Longest, "90d") ?? TokenRules.Lifetime;

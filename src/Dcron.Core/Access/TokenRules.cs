@@ -3,26 +3,26 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <param name="Entry">What is to be durable before the answer is given; null: nothing changes.</param>
+/// <param name="Entry">The journal entry to persist before replying. Null if nothing changes.</param>
 public sealed record TokenDecision(TokenAnswer Answer, TokenEntry? Entry = null);
 
-/// <summary>Who gets which token, and who may end it.</summary>
+/// <summary>The rules for creating, listing and revoking tokens.</summary>
 public static class TokenRules
 {
-    /// <summary>All of them travel in one message.</summary>
+    /// <summary>Limited because all tokens are sent in one message.</summary>
     public const int MaxTokens = 2000;
 
-    /// <summary>Of API tokens, and again of sessions: nobody uses up the room of all.</summary>
+    /// <summary>The limit per caller, for API tokens and sessions separately, so that one caller cannot exhaust the cluster's limit.</summary>
     public const int MaxOfOne = 50;
 
-    /// <summary>Of an API token where nothing else is asked for, and the most that others than administrators get.</summary>
+    /// <summary>The default lifetime of an API token, and the maximum for non-administrators.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
 
     public static readonly TimeSpan SessionLifetime = TimeSpan.FromHours(12);
 
     private const string FirstName = "admin";
 
-    // So that whoever still uses it is told what has become of it.
+    // Expired and revoked tokens are kept this long, so that their users get a specific error.
     private static readonly TimeSpan KeptAfterEnd = TimeSpan.FromDays(7);
 
     public static TokenDecision Decide(TokenState book, TokenCommand command, DateTimeOffset now) => command switch
@@ -39,7 +39,7 @@ public static class TokenRules
     private static TokenDecision? Ended(TokenState book, Caller by, DateTimeOffset now) =>
         book.WhyNot(by, now) is { } why ? Refuse(TokenFault.Denied, why) : null;
 
-    // A token owns itself and what was made with it, not its maker's others.
+    // A token can manage itself and its descendants, but not its creator's other tokens.
     private static IEnumerable<AccessToken> Of(TokenState book, Caller by)
     {
         if (by.May(Right.Administer)) return book.All;
@@ -64,7 +64,7 @@ public static class TokenRules
         if (!(wish.Lasts <= Lifetime)) return Refuse(TokenFault.Denied, $"Only an administrator can create tokens valid for more than {Lifetime.Days}d.");
         if (Counting(book, by, now).Count(own => own.Use == TokenUse.Api) >= MaxOfOne)
             return Refuse(TokenFault.Conflict, $"'{by.Name}' has reached the limit of {MaxOfOne} tokens. Revoke one first.");
-        // Else whoever finds a token would make the next one with it, for ever. Of a JWT or a certificate only the end is known.
+        // A token cannot outlive its parent, or a leaked one could renew itself forever. A JWT or certificate passes on only its expiry.
         var parent = ParentFor(book, by);
         var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null);
         return Add(book, token with { Holder = holder with { Subject = by.Subject }, Parent = parent?.Id, ExpiresAt = end }, [], now);
@@ -82,7 +82,7 @@ public static class TokenRules
         return Add(book, session with { Parent = ParentFor(book, by)?.Id }, [.. oldest], now);
     }
 
-    // It is the way back in, so it is never refused for want of room or of a name.
+    // This is the recovery path for lost access, so it never fails on the token limit or a name conflict.
     private static TokenDecision Adopt(TokenState book, TokenCommand.Adopt asked, DateTimeOffset now)
     {
         if (book.Find(asked.Id) is { } known) return new TokenDecision(new TokenAnswer([known]));
@@ -92,7 +92,7 @@ public static class TokenRules
         return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token], []));
     }
 
-    // One that is known stays as it is: it may have been revoked since. Every new cluster has its own "admin", so names give way.
+    // Known tokens stay unchanged, because they may have been revoked since the backup. Conflicting names get a suffix, because every new cluster has its own "admin".
     private static TokenDecision Restore(TokenState book, ImmutableArray<AccessToken> saved, DateTimeOffset now)
     {
         var fresh = saved.RemoveAll(token => book.Find(token.Id) is not null || MayGo(token, now, crowded: false));
@@ -128,7 +128,7 @@ public static class TokenRules
         return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token, .. displaced.Select(old => old with { RevokedAt = now })], forgotten));
     }
 
-    // One that came from a file stays: a copy of that file would bring it back to life.
+    // A token adopted from a local file is never purged, or a copy of that file would reactivate it.
     private static bool MayGo(AccessToken token, DateTimeOffset now, bool crowded) =>
         token.Maker.Length > 0 && !token.CountsAt(now) && (crowded || now - (token.RevokedAt ?? token.ExpiresAt) > KeptAfterEnd);
 
@@ -138,7 +138,7 @@ public static class TokenRules
     private static IEnumerable<AccessToken> Counting(TokenState book, Caller by, DateTimeOffset now) =>
         book.All.Where(token => token.Holder.Subject == by.Subject && token.CountsAt(now));
 
-    // The one that the caller has shown; for a browser, the one that it has signed in with.
+    // The caller's own token or, for a browser session, the token that it signed in with.
     private static AccessToken? ParentFor(TokenState book, Caller by) =>
         book.Find(by.TokenId) is { Use: TokenUse.Web } session ? book.Find(session.Parent) : book.Find(by.TokenId);
 

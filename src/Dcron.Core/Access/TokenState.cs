@@ -3,9 +3,9 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <summary>An entry in the journal of tokens. A snapshot is one that has them all.</summary>
-/// <param name="Kept">New and changed tokens, each as a whole.</param>
-/// <param name="Forgotten">Ids of tokens that ended a while ago.</param>
+/// <summary>An entry in the token journal. A snapshot is an entry with all tokens.</summary>
+/// <param name="Kept">The full state of new and changed tokens.</param>
+/// <param name="Forgotten">The IDs of expired or revoked tokens to purge.</param>
 public sealed record TokenEntry(ImmutableArray<AccessToken> Kept, ImmutableArray<string> Forgotten);
 
 /// <summary>All tokens of a cluster at one moment.</summary>
@@ -19,7 +19,7 @@ public sealed class TokenState
 
     private TokenState(ImmutableDictionary<string, AccessToken> byId) => this.byId = byId;
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>All tokens, oldest first.</summary>
     public IEnumerable<AccessToken> All => byId.Values.OrderBy(token => token.CreatedAt).ThenBy(token => token.Id, StringComparer.Ordinal);
 
     public int Count => byId.Count;
@@ -31,10 +31,7 @@ public sealed class TokenState
     public TokenState Apply(TokenEntry entry) =>
         new(byId.RemoveRange(entry.Forgotten).SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token))));
 
-    /// <summary>
-    /// Who is behind a caller whose token was not created by an administrator; null for all other callers. Anybody may give a token any free name,
-    /// so the name alone does not identify them. Of a chain of tokens it is the first creator.
-    /// </summary>
+    /// <summary>The creator of the caller's token, or of the first token in its chain. Token names are chosen freely, so they do not identify a user. Null unless a non-administrator created the token.</summary>
     public string? CreatorOf(Caller caller)
     {
         string? creator = null;
@@ -43,7 +40,7 @@ public sealed class TokenState
         return creator;
     }
 
-    /// <summary>Why what a caller has shown earlier does not count any more; null: it does.</summary>
+    /// <summary>Why a previously authenticated caller is no longer valid. Null if they still are.</summary>
     public string? WhyNot(Caller caller, DateTimeOffset now)
     {
         if (caller.TokenId is null) return caller.ExpiresAt <= now ? $"The credentials of '{caller.Name}' have expired. Sign in again." : null;

@@ -4,7 +4,7 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>What has changed. The numbers are a wire and storage contract: append only.</summary>
+/// <summary>The numeric values are part of the wire and storage format: append only.</summary>
 public enum AlertKind
 {
     Failed = 1,
@@ -24,69 +24,69 @@ public enum AlertKind
     Paused = 15,
 }
 
-/// <summary>The news that a trouble has begun, or is over.</summary>
+/// <summary>A notification that an incident has started or been resolved.</summary>
 /// <param name="Subject">The name of the job, the node or the cluster.</param>
 public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, string Cause)
 {
-    /// <summary>Given when it enters an <see cref="AlertState"/>; later ones sort after it.</summary>
+    /// <summary>Assigned when the alert is added to an <see cref="AlertState"/>. IDs sort chronologically.</summary>
     public string Id { get; init; } = "";
 
-    /// <summary>Of a watched job: its name without the hash, by which filters match it too. Empty if another job has that name.</summary>
+    /// <summary>A watched job's name without the hash, which filters also match. Empty if another job has that name.</summary>
     public string ShortName { get; init; } = "";
 
-    /// <summary>Of a recovery: what is over.</summary>
+    /// <summary>For a recovery, the kinds of alert that were resolved.</summary>
     public ImmutableArray<AlertKind> Was { get; init; } = [];
 
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
-    /// <summary>Empty: it is about none.</summary>
+    /// <summary>Empty if the alert is not about an execution.</summary>
     public string Execution { get; init; } = "";
 
-    /// <summary>Where that ran, or the node that is gone or back; empty: none, or it is not known.</summary>
+    /// <summary>The node that ran the execution, or that went down or came back. Empty if there is none or it is unknown.</summary>
     public string Node { get; init; } = "";
 
-    /// <summary>Its last lines.</summary>
+    /// <summary>The last lines of the execution's output.</summary>
     public string Output { get; init; } = "";
 
-    /// <summary>Jobs that run after this one, however far down the chain; the nearest of them.</summary>
+    /// <summary>The nearest direct and indirect dependent jobs.</summary>
     public ImmutableArray<string> Downstream { get; init; } = [];
 
     /// <summary>The start of the job's description, or else its crontab line.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>A URL; empty: the job has none.</summary>
+    /// <summary>The job's runbook URL, or empty.</summary>
     public string Runbook { get; init; } = "";
 
-    /// <summary>Of a recovery: nothing was repaired, but the job or its SLA no longer exists.</summary>
+    /// <summary>True for a recovery that occurs only because the job or its SLA no longer exists.</summary>
     public bool IsClosed { get; init; }
 
-    /// <summary>Why a due time did not run, for an alert about that.</summary>
+    /// <summary>For a missed run, why the due time did not run.</summary>
     public MissReason Reason { get; init; }
 
-    /// <summary>It reports a <see cref="Jobs.JobProblem"/>, and so ends with that condition instead of with the next success.</summary>
+    /// <summary>True if the alert reports a <see cref="Jobs.JobProblem"/>. It then resolves with that condition, not with the next success.</summary>
     public bool IsOngoing { get; init; }
 
-    /// <summary>Of a firing alert.</summary>
+    /// <summary>Set only on a firing alert.</summary>
     public Acknowledgement? Acknowledged { get; init; }
 
-    /// <summary>Of a firing alert: its condition ended at this time, and flap damping delays the recovery.</summary>
+    /// <summary>When a firing alert's condition ended, if flap damping is delaying the recovery.</summary>
     public DateTimeOffset? ClearedAt { get; init; }
 
-    /// <summary>Of a firing alert as it is shown. It is not stored.</summary>
+    /// <summary>Set on a firing alert for display only. It is not stored.</summary>
     public DateTimeOffset? SilencedUntil { get; init; }
 
-    /// <summary>What begins, or what ends.</summary>
+    /// <summary>The kinds of incident that this alert starts or resolves.</summary>
     public ImmutableArray<AlertKind> Troubles => Was.IsEmpty ? [Kind] : Was;
 
     public bool IsAboutJob =>
         Troubles[0] is not (AlertKind.NodeGone or AlertKind.Stalled or AlertKind.NoScheduler or AlertKind.StoreTrouble or AlertKind.Test);
 
-    /// <summary>Empty: it is about none.</summary>
+    /// <summary>Empty if the alert is not about a job.</summary>
     public string Job => IsAboutJob || Kind == AlertKind.Test ? Subject : "";
 
-    /// <summary>The page of the web UI that tells more.</summary>
+    /// <summary>The relative URL of the web UI page with details.</summary>
     public string Page =>
         Execution.Length > 0 ? "executions/" + Uri.EscapeDataString(Execution)
         : IsAboutJob ? "jobs/" + Uri.EscapeDataString(Subject)
@@ -100,7 +100,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
         _ => Subject,
     };
 
-    /// <param name="pattern">In which <c>*</c> is a wildcard.</param>
+    /// <param name="pattern">A name in which <c>*</c> is a wildcard.</param>
     internal bool IsNamed(string pattern) =>
         FileSystemName.MatchesSimpleExpression(pattern, Subject) || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
 
@@ -108,7 +108,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
 
     internal bool HasAudienceOf(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
 
-    /// <summary>As it is stored: a job's labels alone may be megabytes.</summary>
+    /// <summary>Truncates the cause and labels for storage, because a job's labels alone may be megabytes.</summary>
     internal Alert Shortened()
     {
         var room = 2000;
@@ -117,13 +117,13 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     }
 }
 
-/// <summary>What has been told of one job, node or letter, so that it is not told again.</summary>
-/// <param name="Key">The name of a job; all others have a slash.</param>
-/// <param name="Seen">Whatever happened up to here has been judged.</param>
-/// <param name="Open">The troubles that have begun and are not over.</param>
+/// <summary>The alert state of one job, node or email digest, which prevents duplicate notifications.</summary>
+/// <param name="Key">A job's name. The keys of all other subjects contain a slash.</param>
+/// <param name="Seen">Events up to this time have been evaluated.</param>
+/// <param name="Open">The firing alerts.</param>
 public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert> Open)
 {
-    /// <summary>What the channels believe to be firing. Null: an earlier release wrote the watch.</summary>
+    /// <summary>The alerts that each channel believes to be firing. Null if an earlier release wrote the watch.</summary>
     public ImmutableArray<Notice>? Notices { get; init; }
 
     public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
@@ -131,12 +131,12 @@ public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert
     public Alert? Find(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
 }
 
-/// <summary>A change of an <see cref="AlertState"/>, or all of it. Each item takes the place of the one with its key or id.</summary>
+/// <summary>A change to an <see cref="AlertState"/>, or a snapshot of it. Each item replaces the one with the same key or ID.</summary>
 public sealed record AlertEntry
 {
     public ImmutableArray<Watch> Watches { get; init; } = [];
 
-    /// <summary>Keys of watches and silences.</summary>
+    /// <summary>The keys of watches and silences to remove.</summary>
     public ImmutableArray<string> Forgotten { get; init; } = [];
 
     public ImmutableArray<Alert> Alerts { get; init; } = [];
@@ -145,12 +145,12 @@ public sealed record AlertEntry
 
     public ImmutableArray<Silence> Silences { get; init; } = [];
 
-    /// <summary>Null: it stays.</summary>
+    /// <summary>The new <see cref="AlertState.Floor"/>, or null to keep it.</summary>
     public DateTimeOffset? Floor { get; init; }
 
     public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Silences.IsEmpty && Floor is null;
 
-    /// <summary>Replaces its alerts with ones that have their output. Their firing copies get the cause and the node, but no output.</summary>
+    /// <summary>Replaces the entry's alerts with versions that include output. Their firing copies get the cause and node, but no output.</summary>
     public AlertEntry WithExplained(ImmutableArray<Alert> explained)
     {
         var found = explained.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));

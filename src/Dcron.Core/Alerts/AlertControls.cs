@@ -3,31 +3,31 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Someone is working on a firing alert. It stops reminders, and ends with the alert.</summary>
+/// <summary>Records that someone is working on a firing alert. It stops reminders until the alert resolves.</summary>
 public sealed record Acknowledgement(DateTimeOffset At, string By, string Reason);
 
-/// <summary>The answer's <see cref="AlertsShown.Open"/> has the affected alerts.</summary>
-/// <param name="Labels">Only alerts of jobs that had all of these.</param>
+/// <summary>Sets or removes an acknowledgement. The reply lists the affected alerts in <see cref="AlertsShown.Open"/>.</summary>
+/// <param name="Labels">Restricts the request to alerts of jobs with all of these labels.</param>
 /// <param name="Subject">The name of a job or a node.</param>
-/// <param name="Acknowledgement">Null: remove it.</param>
+/// <param name="Acknowledgement">Null to remove the acknowledgement.</param>
 public sealed record AcknowledgeAlerts(ImmutableArray<JobLabel> Labels, string Subject, bool IsNode, Acknowledgement? Acknowledgement) : AlertQuestion;
 
-/// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, unless there is no room.</summary>
+/// <summary>Adds a silence. The reply lists it in <see cref="AlertsShown.Silences"/>, unless the limit is reached.</summary>
 public sealed record AddSilence(Silence Silence) : AlertQuestion
 {
     /// <summary>The labels to which the caller is limited. Such a caller gets only a share of <see cref="Silence.MaxActive"/>.</summary>
     public ImmutableArray<JobLabel> Scope { get; init; } = [];
 }
 
-/// <summary>Removes what alerts have copied from a job's output.</summary>
-/// <param name="Execution">Empty: all of the job's.</param>
+/// <summary>Removes a job's output excerpts from alerts.</summary>
+/// <param name="Execution">An execution ID, or empty for all of the job's executions.</param>
 public sealed record DeleteAlertOutput(string Job, string Execution) : AlertQuestion;
 
-/// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, if it existed.</summary>
-/// <param name="Labels">Only a silence that is limited to all of these.</param>
+/// <summary>Removes a silence. The reply lists it in <see cref="AlertsShown.Silences"/> if it existed.</summary>
+/// <param name="Labels">Restricts the request to a silence that is limited to all of these labels.</param>
 public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) : AlertQuestion;
 
-/// <summary>The rules for acknowledgements, silences and deleted output. Each gives the entry to store, and the answer.</summary>
+/// <summary>The rules for acknowledgements, silences and output deletion. Each returns the entry to store and the reply.</summary>
 public static class AlertControls
 {
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AcknowledgeAlerts asked)
@@ -47,7 +47,7 @@ public static class AlertControls
     {
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
-        // By subject too, because a token can create tokens with further labels.
+        // Also count by subject, because a token can create tokens with additional labels.
         var own = asked.Scope.IsEmpty ? 0 : active.Count(silence => silence.IsWithin(asked.Scope) || silence.Subject == asked.Silence.Subject);
         ImmutableArray<Silence> added = FairShare.Admits(own, active.Count, Silence.MaxActive) ? [asked.Silence] : [];
         return (new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.Key)] }, new AlertsShown { Silences = added });

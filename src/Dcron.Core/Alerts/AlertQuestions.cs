@@ -3,40 +3,40 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Whatever the keeper of alerts is asked; each is answered by <see cref="AlertsShown"/>.</summary>
+/// <summary>A request to the alert store. Every request is answered with <see cref="AlertsShown"/>.</summary>
 public abstract record AlertQuestion;
 
-/// <param name="Labels">Only alerts of jobs that had all of these.</param>
-/// <param name="Job">Only those of this job; empty: all.</param>
-/// <param name="Before">Only those before the one with this id; empty: the latest.</param>
+/// <param name="Labels">Restricts the result to alerts of jobs with all of these labels.</param>
+/// <param name="Job">A job name, or empty for all.</param>
+/// <param name="Before">Returns only alerts older than this ID. Empty for the latest.</param>
 public sealed record ShowAlerts(ImmutableArray<JobLabel> Labels, string Job, string Before, int Limit) : AlertQuestion
 {
-    /// <summary>Only those with this text in their subject, kind or cause.</summary>
+    /// <summary>Text to find in the subject, kind or cause.</summary>
     public string Search { get; init; } = "";
 }
 
-/// <summary>The answer has the deliveries that were made for it, and the channels.</summary>
-/// <param name="Channel">Empty: all.</param>
-/// <param name="Job">Whose labels and owner these are; empty: it is about none.</param>
+/// <summary>Sends a test alert. The reply has the resulting deliveries and the channels.</summary>
+/// <param name="Channel">A channel name, or empty for all.</param>
+/// <param name="Job">The job that the labels and owner belong to, or empty for none.</param>
 public sealed record TestAlert(string Channel, string Job, ImmutableSortedDictionary<string, string> Labels, Owner Owner) : AlertQuestion
 {
     /// <inheritdoc cref="Alert.ShortName"/>
     public string ShortName { get; init; } = "";
 }
 
-/// <summary>What a node has told by itself while scheduler or store were away, to be shown with all else.</summary>
+/// <summary>Records alerts that a node sent on its own during a scheduler or store outage, so that they are listed with the others.</summary>
 public sealed record RecordAlerts(ImmutableArray<Alert> Alerts, ImmutableArray<Delivery> Deliveries) : AlertQuestion;
 
-/// <param name="Gets">In words.</param>
+/// <param name="Gets">A description of the channel's filters.</param>
 public sealed record ChannelView(string Name, string Type, string Gets);
 
-/// <summary>An <see cref="AlertState"/> as it is shown, the latest first.</summary>
+/// <summary>A view of an <see cref="AlertState"/> for display, newest first.</summary>
 public sealed record AlertsShown
 {
-    /// <summary>Of alerts, and of open troubles: the answer travels in one message.</summary>
+    /// <summary>The limit for both past and firing alerts, because the reply is a single message.</summary>
     public const int MaxShown = 100;
 
-    /// <summary>None: alerts fire, but nobody is notified.</summary>
+    /// <summary>If empty, alerts still fire, but no notifications are sent.</summary>
     public ImmutableArray<ChannelView> Channels { get; init; } = [];
 
     public ImmutableArray<Alert> Open { get; init; } = [];
@@ -45,15 +45,15 @@ public sealed record AlertsShown
 
     public ImmutableArray<Alert> Alerts { get; init; } = [];
 
-    /// <summary>There are earlier alerts.</summary>
+    /// <summary>True if there are older alerts.</summary>
     public bool More { get; init; }
 
-    /// <summary>Each names only those of its alerts that are shown.</summary>
+    /// <summary>Each delivery lists only those of its alerts that are in this view.</summary>
     public ImmutableArray<Delivery> Deliveries { get; init; } = [];
 
     public ImmutableArray<Silence> Silences { get; init; } = [];
 
-    /// <summary>False: the active scheduler runs a release without silences and acknowledgements.</summary>
+    /// <summary>False if the active scheduler runs a release without silences and acknowledgements.</summary>
     public bool SupportsSilences { get; init; }
 
     public IEnumerable<Delivery> DeliveriesOf(Alert alert) => Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));

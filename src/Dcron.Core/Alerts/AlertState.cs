@@ -4,11 +4,11 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>What is in trouble, what was told lately, and what is still to be told. It follows from its entries alone.</summary>
-/// <param name="origin">Keeps the ids of this book apart from those of another.</param>
+/// <summary>Firing alerts, recent alerts and pending notifications. The state is derived only from its journal entries.</summary>
+/// <param name="origin">Distinguishes this instance's IDs from those of other instances.</param>
 public sealed class AlertState(string origin)
 {
-    /// <summary>Besides those that are still to be delivered.</summary>
+    /// <summary>Retention limits. Pending deliveries and their alerts are kept in addition.</summary>
     public const int AlertsKept = 1000, DeliveriesKept = 500;
 
     private const int CounterDigits = 14;
@@ -19,16 +19,16 @@ public sealed class AlertState(string origin)
 
     public ImmutableDictionary<string, Watch> Watches { get; private set; } = ImmutableDictionary<string, Watch>.Empty;
 
-    /// <summary>Whatever ended before this has been judged, or was before anybody wanted to be told; null: the book is new.</summary>
+    /// <summary>Results before this time have been evaluated, or predate alerting. Null in a new state.</summary>
     public DateTimeOffset? Floor { get; private set; }
 
-    /// <summary>By id, oldest first.</summary>
+    /// <summary>By ID, oldest first.</summary>
     public IReadOnlyDictionary<string, Alert> Alerts => alerts;
 
     /// <inheritdoc cref="Alerts"/>
     public IReadOnlyDictionary<string, Delivery> Deliveries => deliveries;
 
-    /// <summary>Some may have expired.</summary>
+    /// <summary>Includes expired silences.</summary>
     internal ImmutableDictionary<string, Silence> Silences { get; private set; } = ImmutableDictionary<string, Silence>.Empty;
 
     public AlertEntry Whole => new()
@@ -60,18 +60,18 @@ public sealed class AlertState(string origin)
         foreach (var id in alerts.Keys.SkipLast(AlertsKept).Except(owed).ToList()) alerts.Remove(id);
     }
 
-    /// <summary>The silences that are limited to these labels, by expiry.</summary>
+    /// <summary>The active silences that are limited to these labels, ordered by expiry.</summary>
     internal ImmutableArray<Silence> ActiveSilences(ImmutableArray<JobLabel> labels, DateTimeOffset now) =>
         [.. Silences.Values.Where(silence => silence.Until > now && silence.IsWithin(labels)).OrderBy(silence => silence.Until).ThenBy(s => s.CreatedAt)];
 
-    /// <summary>Of those that cover the alert, the one that expires last.</summary>
+    /// <summary>The longest-lasting silence that covers the alert, or null.</summary>
     internal Silence? SilenceOf(Alert alert, DateTimeOffset now) =>
         Silences.IsEmpty ? null : Silences.Values.Where(silence => silence.Covers(alert, now)).MaxBy(silence => silence.Until);
 
     /// <summary>Whether a pending delivery reports a problem, and not only recoveries.</summary>
     internal bool HasTrigger(Delivery delivery) => delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
 
-    /// <summary>Ids for one entry. They sort after all that it has, also when the clock was put back.</summary>
+    /// <summary>Creates an ID generator for one entry. Its IDs sort after all existing ones, even if the clock was set back.</summary>
     internal Func<string> NewIds(DateTimeOffset now)
     {
         var last = Math.Max(counter, now.ToUnixTimeMilliseconds() * 1000);

@@ -4,34 +4,34 @@ using Dcron.Core.Causes;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>What alerts are called, for programs and for people.</summary>
+/// <summary>Machine-readable names and human-readable texts for alerts.</summary>
 public static class AlertWords
 {
     private const int MaxOutput = 1500;
 
-    /// <summary>Those that can begin and end.</summary>
+    /// <summary>The kinds that can fire and resolve.</summary>
     public static readonly ImmutableArray<AlertKind> Troubles = [.. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test])];
 
     private static readonly Dictionary<string, AlertKind> ByWord = Troubles.ToDictionary(Word);
 
-    /// <summary>Such as <c>too-long</c>.</summary>
+    /// <summary>The kebab-case name, such as <c>too-long</c>.</summary>
     public static string Word(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
 
-    /// <summary>The inverse of <see cref="Word(AlertKind)"/>. A kind of a later release counts as a failure.</summary>
+    /// <summary>The inverse of <see cref="Word(AlertKind)"/>. A kind from a later release is treated as a failure.</summary>
     public static AlertKind KindOf(string word) => ByWord.GetValueOrDefault(word, AlertKind.Failed);
 
-    /// <summary>Whether it is about the timing of runs, and not their outcome.</summary>
+    /// <summary>Whether the kind concerns the timing of runs rather than their outcome.</summary>
     public static bool IsSlaBreach(this AlertKind kind) => kind is AlertKind.Overdue or AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
 
     public static string Word(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
     public static string Headline(Alert alert) => Headline(alert, 1);
 
-    /// <summary>Of so many jobs or nodes, to which happened what happened to this one.</summary>
+    /// <summary>The headline for <paramref name="count"/> jobs or nodes with the same alert.</summary>
     public static string Headline(Alert alert, int count) =>
         Headline(alert, count == 1 ? alert.Subject : $"{count} {(alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs")}", count > 1);
 
-    /// <param name="subject">The words for the jobs or nodes.</param>
+    /// <param name="subject">The text that names the jobs or nodes.</param>
     public static string Headline(Alert alert, string subject, bool isPlural)
     {
         var (job, node) = (subject, isPlural ? subject : "Node " + subject);
@@ -66,7 +66,7 @@ public static class AlertWords
         };
     }
 
-    /// <summary>One line for a message of these alerts, bad news first.</summary>
+    /// <summary>A one-line title for a message with these alerts, ordered by kind.</summary>
     public static string Title(IReadOnlyList<Alert> alerts, int omitted)
     {
         var kinds = alerts.OrderBy(a => a.Kind).GroupBy(a => Headline(a, 2)).Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
@@ -76,7 +76,7 @@ public static class AlertWords
     internal static Delivery WithTitle(Delivery delivery, IReadOnlyList<Alert> alerts) =>
         delivery with { Title = (delivery.IsReminder ? "Reminder: " : "") + Title(alerts, delivery.Omitted) };
 
-    /// <summary>Alerts that say the same but for their subject, bad news first; of one subject the earlier first, so that its last word is true.</summary>
+    /// <summary>Groups alerts that differ only in their subject, ordered by kind. Each subject's alerts stay chronological, so that its last one is current.</summary>
     public static List<List<Alert>> ByReason(IEnumerable<Alert> alerts) =>
     [
         .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
@@ -86,8 +86,8 @@ public static class AlertWords
            select same.ToList(),
     ];
 
-    /// <summary>The alert with the end of its run's output, and with the error that the run report would name.</summary>
-    /// <param name="lines">0: nothing of the output may leave the cluster.</param>
+    /// <summary>Adds the last lines of the run's output to the alert, and the error that the run report would show.</summary>
+    /// <param name="lines">If 0, no output may leave the cluster.</param>
     public static Alert WithOutput(Alert alert, string output, int lines, bool findsCause)
     {
         var error = alert.Kind == AlertKind.Failed && lines > 0 && findsCause ? OutputLines.Cause(OutputLines.Of(output)) : null;
@@ -98,7 +98,7 @@ public static class AlertWords
     internal static Alert WithoutOutput(Alert alert) =>
         alert with { Output = "", Cause = alert.Kind == AlertKind.Failed ? alert.Cause.Split(": ")[0] : alert.Cause };
 
-    /// <summary>The end of an output, without what is meant for a terminal.</summary>
+    /// <summary>The last lines of the output, without terminal control sequences.</summary>
     public static string LastLines(string output, int lines)
     {
         var plain = string.Join('\n', OutputLines.AsShown(Tail(output.TrimEnd(), 16 * MaxOutput))).ReplaceLineEndings("\n");
@@ -110,17 +110,17 @@ public static class AlertWords
     internal static string Rounded(TimeSpan length) => DurationText.Format(
         length.TotalSeconds < 10 ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds)) : TimeSpan.FromSeconds((long)length.TotalSeconds));
 
-    /// <summary>The cause of a recovery. Unlike a breached SLA, it needs no fraction of a second.</summary>
+    /// <summary>The cause text of a recovery. Unlike an SLA breach, it omits fractions of a second.</summary>
     internal static string After(TimeSpan firing) => $"after {Rounded(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
-    /// <summary>The cause of a firing alert as it is shown, which explains why a job that works again still has it.</summary>
+    /// <summary>The displayed cause of a firing alert. It explains why the alert still fires after the job has recovered.</summary>
     public static string CurrentCause(Alert firing) => firing.ClearedAt is { } at
         ? $"{firing.Cause}; this ended at {Instants.Text(at)}, and alerts.keepFiringFor delays the recovery"
         : firing.Cause;
 
     private static bool IsMark(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
 
-    // Times and counts differ from job to job where the reason is the same; an exit code does not.
+    // Ignores times and counts, which vary between jobs with the same cause, but keeps exit codes.
     private static string ReasonOf(Alert alert) => (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMark(alert)) || alert.Subject.Length == 0
         ? ""
         : OutputLines.Shape(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));

@@ -4,7 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Which troubles of nodes, scheduler and store begin and which end. One begins when it has lasted: a takeover or a restart is none.</summary>
+/// <summary>Detects incidents of nodes, the scheduler and the store. An incident starts only after a grace period, so a failover or restart does not alert.</summary>
 public sealed class ClusterIncidents
 {
     internal const string NodePrefix = "node/", StallPrefix = "stall/", ClusterPrefix = "cluster/";
@@ -13,7 +13,7 @@ public sealed class ClusterIncidents
 
     private readonly Dictionary<string, DateTimeOffset> wrongSince = [];
 
-    /// <summary>Every node that was ever seen is expected to stay, unless it is drained before it goes.</summary>
+    /// <summary>Every node that has been seen is expected to stay up, unless it is drained before it leaves.</summary>
     public AlertEntry JudgeNodes(ImmutableDictionary<string, Watch> watches, IEnumerable<NodeView> nodes, TimeSpan grace, DateTimeOffset now)
     {
         var there = nodes.Where(node => node.Status is not ("unreachable" or "down")).DistinctBy(node => node.Name).ToDictionary(n => NodePrefix + n.Name);
@@ -36,7 +36,7 @@ public sealed class ClusterIncidents
         return AlertEntry.Of(found);
     }
 
-    /// <summary>One alert for each stalled node. It needs no grace, since a stall has lasted already.</summary>
+    /// <summary>Raises one alert per stalled node. No grace period applies, because stall detection already has one.</summary>
     public static AlertEntry JudgeStalls(ImmutableDictionary<string, Watch> watches, StallReport report, DateTimeOffset now)
     {
         var stalls = report.Stalls.ToDictionary(stall => StallPrefix + stall.Node);
@@ -57,7 +57,7 @@ public sealed class ClusterIncidents
             new(AlertKind.Recovered, stalled.Subject, now, AlertWords.After(now - stalled.At)) { Was = [AlertKind.Stalled], Node = stalled.Node };
     }
 
-    /// <param name="wrong">What is wrong now; null: nothing.</param>
+    /// <param name="wrong">The current problem, or null if there is none.</param>
     public AlertEntry Judge(AlertState book, AlertKind kind, string cluster, string? wrong, TimeSpan grace, DateTimeOffset now)
     {
         var key = ClusterPrefix + kind.Word();

@@ -2,27 +2,27 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>The numbers are a wire and storage contract: append only.</summary>
+/// <summary>The numeric values are part of the wire and storage format: append only.</summary>
 public enum DeliveryState
 {
-    /// <summary>It has not been tried, and more alerts may join it.</summary>
+    /// <summary>Not yet attempted. More alerts can still be added.</summary>
     Waiting = 1,
 
-    /// <summary>It is under way, or is tried again; what it says changes no more.</summary>
+    /// <summary>In flight or waiting for a retry. Its content is final.</summary>
     Sending = 2,
 
     Delivered = 3,
     Failed = 4,
 }
 
-/// <summary>One message to one channel, and how far it has come.</summary>
-/// <param name="To">The e-mail of an owner; empty: whoever the channel names.</param>
+/// <summary>One notification to one channel, with its delivery status.</summary>
+/// <param name="To">An owner's email address, or empty for the channel's own recipients.</param>
 public sealed record Delivery(string Id, string Channel, string To, DateTimeOffset CreatedAt)
 {
-    /// <summary>Their ids; none in a letter.</summary>
+    /// <summary>The IDs of its alerts. Empty for an email digest.</summary>
     public ImmutableArray<string> Alerts { get; init; } = [];
 
-    /// <summary>Alerts for which it had no room.</summary>
+    /// <summary>The number of alerts that did not fit in the message.</summary>
     public int Omitted { get; init; }
 
     public string Title { get; init; } = "";
@@ -35,28 +35,28 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
     public int Tries { get; init; }
 
-    /// <summary>What the receiver said last, or what it waits for. Never an address or a secret of the channel.</summary>
+    /// <summary>The receiver's last response, or the reason for a delay. Never contains the channel's URL or secrets.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>It waits for nothing, and is tried once.</summary>
+    /// <summary>A test is sent without delay and is not retried.</summary>
     public bool IsTest { get; init; }
 
-    /// <summary>The receiver asked for no request before this. Null: it did not.</summary>
+    /// <summary>The earliest time for the next request, if the receiver sent Retry-After.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
-    /// <summary>The receiver has been notified of all its alerts before.</summary>
+    /// <summary>True if the receiver has already been notified of all of its alerts.</summary>
     public bool IsReminder { get; init; }
 
     public bool IsOver => State is DeliveryState.Delivered or DeliveryState.Failed;
 
     internal bool IsWithdrawn => this is { State: DeliveryState.Failed, Tries: 0 };
 
-    /// <summary>Removes it from the state. It is stored as failed, so that release 0.2.0 does not send it after a rollback.</summary>
+    /// <summary>Marks the delivery for removal. It is stored as failed, so that release 0.2.0 does not send it after a rollback.</summary>
     internal Delivery Withdraw() => this with { State = DeliveryState.Failed, Alerts = [], Detail = "superseded before it was sent" };
 }
 
-/// <summary>How one try has ended.</summary>
-/// <param name="State"><see cref="DeliveryState.Sending"/>: it is worth another.</param>
+/// <summary>The result of one delivery attempt.</summary>
+/// <param name="State"><see cref="DeliveryState.Sending"/> means that it should be retried.</param>
 public sealed record Receipt(DeliveryState State, string Detail)
 {
     /// <summary>How long the receiver asked to wait before the next request.</summary>
@@ -66,5 +66,5 @@ public sealed record Receipt(DeliveryState State, string Detail)
     public ImmutableArray<string> Deferred { get; init; } = [];
 }
 
-/// <summary>A delivery with what it tells.</summary>
+/// <summary>A delivery together with its alerts.</summary>
 public sealed record AlertMessage(Delivery Delivery, ImmutableArray<Alert> Alerts);

@@ -1,18 +1,18 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>When a message leaves, and whether it is tried again. New problems go first, so no recovery overtakes its failure.</summary>
+/// <summary>Decides when notifications are sent and retried. New problems go first, so a recovery never overtakes its failure.</summary>
 public static class Dispatch
 {
     /// <summary>How long a new problem may wait behind other notifications. It leaves time to detect the problem and to send it within a minute.</summary>
     internal static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(40);
 
-    // So many messages may follow each other at once before the rate of a channel holds.
+    // The number of messages that a channel can send in a burst before its rate limit applies.
     private const int Burst = 10;
 
-    // While alerts keep coming, a message waits at most so many times the group wait.
+    // While alerts keep arriving, a message waits at most this many times the group wait.
     private const int LongestGathering = 6;
 
-    // Tries under way, for each channel: mail servers refuse whoever opens many connections.
+    // Limited because mail servers reject clients that open many connections.
     private const int AtOnce = 4;
 
     private static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(5);
@@ -20,8 +20,8 @@ public static class Dispatch
     // One mistaken header must not silence a pager for a day.
     private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromHours(1);
 
-    /// <summary>Those that are to be tried now, as they are while that is done.</summary>
-    /// <param name="underWay">Ids of those that are being tried.</param>
+    /// <summary>The deliveries to attempt now, updated to the sending state.</summary>
+    /// <param name="underWay">The IDs of deliveries that are already being sent.</param>
     public static AlertEntry Due(AlertState book, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now) => new()
     {
         Deliveries =
@@ -58,7 +58,7 @@ public static class Dispatch
         return new AlertEntry { Deliveries = [settled, .. retries] };
     }
 
-    /// <summary>The next message of each receiver: when it may leave, and why not before.</summary>
+    /// <summary>Each receiver's next message, with its earliest send time and the reason for any delay.</summary>
     internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now) =>
         from line in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To))
         let pending = line.Where(d => !d.IsOver).OrderBy(d => d.State == DeliveryState.Sending ? 0 : IsNews(book, d) ? 1 : 2).ToList()
@@ -66,14 +66,14 @@ public static class Dispatch
         let hold = Holds(first, line, pending.Skip(1).Any(d => IsNews(book, d)), policy, now).MaxBy(hold => hold.Until)
         select (first, hold.Until, hold.Why);
 
-    /// <summary>How many notifications the rate limit lets through within <see cref="LongestWait"/>; at least one.</summary>
+    /// <summary>The number of notifications that the rate limit allows within <see cref="LongestWait"/>. At least one.</summary>
     internal static int Capacity(IEnumerable<Delivery> line, AlertChannel channel, DateTimeOffset now)
     {
         var first = Instants.Later(AllowedAt(line, channel, now), now - BurstOf(channel));
         return 1 + (int)Math.Max(0, (now + LongestWait - first) / IntervalOf(channel));
     }
 
-    // With priority, reminders could use up the rate limit for good, and no recovery would leave.
+    // Reminders get no priority, or they could exhaust the rate limit forever and starve recoveries.
     private static bool IsNews(AlertState book, Delivery delivery) => !delivery.IsReminder && book.HasTrigger(delivery);
 
     private static IEnumerable<(DateTimeOffset Until, string Why)> Holds(
@@ -82,7 +82,7 @@ public static class Dispatch
         yield return (now, "");
         if (next.IsTest || policy.Find(next.Channel) is not { } channel) yield break;
         if (channel.Quiet?.Until(now) is { } morning) yield return (morning, "held by quiet hours");
-        // The clock was put back.
+        // The clock was set back.
         if (next.ChangedAt > now) yield break;
         if (line.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked) yield return (asked, "held by the receiver's Retry-After");
         if (next.State == DeliveryState.Sending)

@@ -3,19 +3,19 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>The default limit for a job without <c>expect.runsAtMost</c>: far longer than it has ever needed to succeed.</summary>
+/// <summary>The default duration limit for a job without <c>expect.runsAtMost</c>: far longer than its longest successful run.</summary>
 public static class DurationRecord
 {
-    /// <summary>No shorter run exceeds the limit.</summary>
+    /// <summary>Runs up to this duration never exceed the limit.</summary>
     public static readonly TimeSpan Shortest = TimeSpan.FromMinutes(1);
 
     private const int Factor = 3, LeastSamples = 5;
     private const string Comparison = "its longest successful run took", Outlasted = "three later runs have become due";
 
-    // A short job that meets a busy machine easily takes several times as long.
+    // A short job can easily take several times as long on a busy machine.
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
 
-    /// <summary>Why a run that has lasted this long exceeds the limit; null: it does not. Without a baseline, the schedule is the measure.</summary>
+    /// <summary>Why a run of this duration exceeds the limit, or null if it does not. With too few samples, the limit comes from the schedule.</summary>
     public static string? WhyExceeded(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
         if (durations is not { Longest: var longest } known || length is not { } ran || ran <= Shortest || ran <= Factor * longest) return null;

@@ -5,18 +5,18 @@ using static Dcron.Core.Alerts.AlertWords;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Whether a job meets its <see cref="Expectations"/>.</summary>
+/// <summary>Evaluates a job's SLA (<see cref="Expectations"/>).</summary>
 public static class ExpectationRules
 {
-    /// <summary>What is usual is the median of at most so many successes.</summary>
+    /// <summary>The typical duration is the median of at most this many successful runs.</summary>
     public const int LearntFrom = 20;
 
     private const int LearntAfter = 5;
 
-    // A job of two seconds that takes five has met a busy machine, not a trouble.
+    // Smaller deviations are ignored: a two-second job that takes five only indicates a busy machine.
     private static readonly TimeSpan Noise = TimeSpan.FromSeconds(30);
 
-    /// <summary>The last one that has passed; null: the job has none.</summary>
+    /// <summary>The most recent deadline that has passed. Null if the job has no deadline.</summary>
     public static DateTimeOffset? Deadline(JobDefinition job, DateTimeOffset now)
     {
         if (job.Expect.DoneBy is not { } time) return null;
@@ -24,21 +24,21 @@ public static class ExpectationRules
         var offsetBefore = zone.GetUtcOffset(at.AddSeconds(-1));
         if (zone.GetUtcOffset(at) <= offsetBefore) return at;
 
-        // The clock jumped over the deadline or onto it. Read by the earlier offset, it leaves the run as much time as on any other day.
+        // A daylight saving jump skipped or landed on the deadline. Use the earlier offset, so that the run has as much time as on other days.
         var postponed = at + (time - TimeOnly.FromDateTime(at.UtcDateTime + offsetBefore));
         return postponed <= now ? postponed : Deadline(job, at.AddSeconds(-1));
     }
 
-    /// <summary>Whether the job's deadline has no time zone but that of its upstream jobs.</summary>
+    /// <summary>Whether the job's deadline takes its time zone from its upstream jobs.</summary>
     public static bool InheritsZone(JobDefinition job) => job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
 
-    /// <summary>The time zone in which all scheduled upstream jobs are due. Null: they differ.</summary>
+    /// <summary>The time zone shared by all scheduled upstream jobs, or null if they differ.</summary>
     public static string? CommonZone(IEnumerable<JobAlertFacts> upstream) =>
         upstream.Select(job => job.Definition.Schedule).Where(schedule => schedule is not AfterSchedule && schedule.Next(DateTimeOffset.UnixEpoch) is not null)
             .Select(schedule => schedule.TimeZone ?? "UTC").Distinct().ToList() is [var zone] ? zone : null;
 
-    /// <summary>The last due time in the day before a deadline; a job that runs after others has theirs. Null: nothing was due.</summary>
-    /// <param name="upstream">All that it runs after, however far up.</param>
+    /// <summary>The last due time in the day before a deadline. A dependent job uses those of its upstream jobs. Null if nothing was due.</summary>
+    /// <param name="upstream">All direct and indirect upstream jobs.</param>
     public static DateTimeOffset? Owed(JobAlertFacts job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobAlertFacts> upstream)
     {
         var through = deadline.AddSeconds(-1);
@@ -65,7 +65,7 @@ public static class ExpectationRules
             : step.Last.Select(end => end.Execution).Where(id => string.IsNullOrEmpty(id.Suffix)).Select(id => id.Due).Concat(step.OpenDueTimes)
                 .Where(at => at > after && at <= through).Max(at => (DateTimeOffset?)at);
 
-        // A due time that a cooldown skipped is not owed. The run that started the cooldown is, if it belongs to this day.
+        // A due time skipped by a cooldown is not required. The run that started the cooldown is, if it belongs to this day.
         DateTimeOffset? AfterCooldown(JobAlertFacts step, DateTimeOffset due)
         {
             var cooldown = step.Definition.Cooldown;
@@ -75,7 +75,7 @@ public static class ExpectationRules
         }
     }
 
-    /// <summary>False: this trouble is that of an expectation which the job does not have.</summary>
+    /// <summary>False if the alert kind belongs to an SLA that the job does not have.</summary>
     internal static bool Holds(Expectations expect, AlertKind kind) => kind switch
     {
         AlertKind.Overdue => expect.DoneBy is not null,
@@ -88,13 +88,13 @@ public static class ExpectationRules
     internal static string? WhyOverdue(JobAlertFacts job)
     {
         if (job.Owed is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
-        // Later ends may have pushed the success out of sight.
+        // Later results may have pushed the success out of the retained list.
         if (job.Last.Length == JobState.LastKept && job.Last[^1].Execution.Due > due) return null;
         var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.Of(job.Name, ended.Outcome).Text : "it has not finished";
         return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Text(job.Definition.Expect.DoneBy!.Value)} {ZoneOf(job.Definition)}; {state}";
     }
 
-    /// <summary>For each expectation the run that decides, with how it breaks it; null: it meets it.</summary>
+    /// <summary>For each SLA, the deciding run and a description of its breach, which is null if the SLA is met.</summary>
     internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> Verdicts(JobAlertFacts job)
     {
         var (expect, runs) = (job.Definition.Expect, job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList());

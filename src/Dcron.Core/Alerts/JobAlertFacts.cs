@@ -5,7 +5,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>All that alerts go by of one job at one moment.</summary>
+/// <summary>A snapshot of one job's inputs for alert evaluation.</summary>
 /// <param name="Last">As in <see cref="JobState.Last"/>.</param>
 public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset CreatedAt, DateTimeOffset UpdatedAt, ImmutableArray<LastOutcome> Last)
 {
@@ -16,10 +16,10 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 
     public bool IsPaused { get; init; }
 
-    /// <summary>Null: it is not paused, or somebody meant it to be.</summary>
+    /// <summary>Null if the job is not paused, or was paused deliberately.</summary>
     public Pause? AutomaticPause { get; init; }
 
-    /// <summary>Of the unfinished executions that its schedule started.</summary>
+    /// <summary>The due times of unfinished scheduled executions.</summary>
     public ImmutableArray<DateTimeOffset> OpenDueTimes { get; init; } = [];
 
     public ImmutableArray<ExecutionId> Open { get; init; } = [];
@@ -27,7 +27,7 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>Whether enough executions in a row have failed for an alert.</summary>
     public bool ReachesThreshold { get; init; } = true;
 
-    /// <summary>For the <see cref="DurationRecord"/>. Null: the job has its own limit, or its runs are not known.</summary>
+    /// <summary>Input for the <see cref="DurationRecord"/>. Null if the job has its own limit, or its runs are unknown.</summary>
     public Durations? Durations { get; init; }
 
     /// <summary>As in <see cref="JobView.Problem"/>.</summary>
@@ -38,32 +38,32 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 
     public ImmutableArray<string> Downstream { get; init; } = [];
 
-    /// <summary>What went wrong since the last look, which <see cref="Last"/> may not have, or no longer.</summary>
+    /// <summary>Failures since the last evaluation, which may be missing from <see cref="Last"/>.</summary>
     public ImmutableArray<Setback> Setbacks { get; init; } = [];
 
-    /// <summary>The open ones and the latest that are over; none where they are not known for certain.</summary>
+    /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
     public ImmutableArray<RunTimes> Runs { get; init; } = [];
 
-    /// <summary>The due time that had to be done by the last <see cref="Expectations.DoneBy"/>; null: there is none.</summary>
+    /// <summary>The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is none.</summary>
     public DateTimeOffset? Owed { get; init; }
 
-    /// <summary>Of a plain crontab line that is not paused: the first due time that its node has not reported.</summary>
+    /// <summary>For an unpaused per-node crontab line, the first due time that its node has not reported.</summary>
     public DateTimeOffset? FirstUnreported { get; init; }
 
     public JobId Name => Definition.Name;
 
-    /// <summary>The job was failing when it was deleted, and has no result since it came back from the trash.</summary>
+    /// <summary>Set if the job was failing when it was deleted, and has no result since it was restored.</summary>
     public Setback? RestoredFailure => Setback.LatestVerdict(Last) is { } end && end.At < CreatedAt ? Setback.Of(end) : null;
 
-    /// <summary>Its node has reported only a part of an outage, so <see cref="Last"/> may be outdated.</summary>
+    /// <summary>True if the node has reported only part of its runs from an outage, so <see cref="Last"/> may be outdated.</summary>
     public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > ReportWithin && !Last.Any(end => now - end.At <= ReportWithin);
 }
 
-/// <summary>A due time that did not succeed, and nobody meant it so.</summary>
-/// <param name="IsExecution">False: it was skipped before it had one.</param>
+/// <summary>A due time that failed, was lost or was skipped unintentionally.</summary>
+/// <param name="IsExecution">False if the due time was skipped before it had an execution.</param>
 public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution = true)
 {
-    /// <summary>Of a skip.</summary>
+    /// <summary>Set only for a skip.</summary>
     public MissReason Reason { get; init; }
 
     public string Cause => StoredReason.WithoutDependencyPrefix(End.Reason);
@@ -77,7 +77,7 @@ public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution =
         _ => null,
     };
 
-    /// <summary>The latest success or setback. A kill or an intended skip says nothing about whether the job works.</summary>
+    /// <summary>The latest success or failure. A kill or an intended skip does not show whether the job works.</summary>
     public static LastOutcome? LatestVerdict(ImmutableArray<LastOutcome> last) =>
         last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || Of(end) is not null);
 
@@ -91,23 +91,23 @@ public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution =
     };
 }
 
-/// <summary>What expectations go by of one execution.</summary>
-/// <param name="Outcome">Null: it is open.</param>
-/// <param name="Delay">How late it started, or is by now; null: it was not to start at any time, or never will.</param>
-/// <param name="Length">Of its longest attempt, so far; null: none has started.</param>
-/// <param name="SeenAt">When it ended, or was seen open.</param>
+/// <summary>The timings of one execution, for SLA evaluation.</summary>
+/// <param name="Outcome">Null while the execution is unfinished.</param>
+/// <param name="Delay">The start delay, or the delay so far if it has not started. Null if it has no planned start or will never start.</param>
+/// <param name="Length">The duration of its longest attempt so far. Null if none has started.</param>
+/// <param name="SeenAt">When it finished, or when it was observed unfinished.</param>
 public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay, TimeSpan? Length, DateTimeOffset SeenAt)
 {
-    // Starts and ends are reported a moment after they happen.
+    // Starts and results are reported with a short delay.
     private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(2);
 
     public static RunTimes Of(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
-        // An awaited attempt may have started, and may have ended, without a report.
+        // An awaited attempt may have started or finished without a report.
         DateTimeOffset? certain = run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null) ? now - ReportWithin : null;
         var wanted = run.Trigger switch
         {
-            // The offset of the first node is no delay. A start that was planned beyond the jitter, as for a catch-up, is late by the excess.
+            // The first node's offset is not a delay. A start planned beyond the jitter, as for a catch-up, is late by the excess.
             Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets =>
                 Instants.Earliest(run.Attempts.Min(attempt => attempt.StartAt), run.Id.Due + job.Jitter),
             Trigger.Schedule or Trigger.CatchUp => job.StartOf(run.Id.Due),
