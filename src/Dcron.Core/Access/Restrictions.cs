@@ -33,17 +33,23 @@ public sealed record Restrictions
     public string? WhyNotChange(Caller caller, Pause? own) =>
         own is { ByAdministrator: true } && IsBoundByAdminPauses(caller) ? Protected("The job", own.By) : null;
 
-    public string? WhyNotChange(Caller caller, PauseRule? rule) =>
-        rule is { ByAdministrator: true } && IsBoundByAdminPauses(caller)
-            ? Protected(rule.Label is { } label ? $"Label {label}" : "The cluster", rule.By)
-            : null;
+    public string? WhyNotChange(Caller caller, PauseRule? rule)
+    {
+        if (rule is not { ByAdministrator: true } || !IsBoundByAdminPauses(caller)) return null;
+        return Protected(rule.Label is { } label ? $"Label {label}" : "The cluster", rule.By);
+    }
 
-    public string? WhyNotRun(Caller caller, JobView job, ImmutableArray<PauseRule> rules) =>
-        caller.IsLimited && !RunDuringPause && rules.Any(rule => rule.Label is null)
-            ? $"All jobs are paused, and '{caller.Name}' may not run jobs during the pause (dcron.auth.limited.run-during-pause). "
-                + "Wait, or ask an administrator."
-            : rules.Where(rule => rule.Holds(job.Definition)).Select(rule => WhyNotChange(caller, rule)).Prepend(WhyNotChange(caller, job.Pause))
-                .FirstOrDefault(why => why is not null);
+    public string? WhyNotRun(Caller caller, JobView job, ImmutableArray<PauseRule> rules)
+    {
+        if (caller.IsLimited && !RunDuringPause && rules.Any(rule => rule.Label is null))
+        {
+            return $"All jobs are paused, and '{caller.Name}' may not run jobs during the pause (dcron.auth.limited.run-during-pause). "
+                + "Wait, or ask an administrator.";
+        }
+
+        return WhyNotChange(caller, job.Pause)
+            ?? rules.Where(rule => rule.Holds(job.Definition)).Select(rule => WhyNotChange(caller, rule)).FirstOrDefault(why => why is not null);
+    }
 
     /// <param name="stored">The current definition. Its values remain allowed, because a caller with more rights may have set them.</param>
     public string? WhyNotPut(Caller caller, JobDefinition job, JobDefinition? stored)

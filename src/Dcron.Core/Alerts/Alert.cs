@@ -87,10 +87,14 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     public string Job => IsAboutJob || Kind == AlertKind.Test ? Subject : "";
 
     /// <summary>The relative URL of the web UI page with details.</summary>
-    public string Page =>
-        Execution.Length > 0 ? "executions/" + Uri.EscapeDataString(Execution)
-        : IsAboutJob ? "jobs/" + Uri.EscapeDataString(Subject)
-        : Troubles[0] switch { AlertKind.NodeGone => "nodes", AlertKind.Test => "alerts", _ => "cluster" };
+    public string Page => Troubles[0] switch
+    {
+        _ when Execution.Length > 0 => "executions/" + Uri.EscapeDataString(Execution),
+        _ when IsAboutJob => "jobs/" + Uri.EscapeDataString(Subject),
+        AlertKind.NodeGone => "nodes",
+        AlertKind.Test => "alerts",
+        _ => "cluster",
+    };
 
     internal string WatchKey => Troubles[0] switch
     {

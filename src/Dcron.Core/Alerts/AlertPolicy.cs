@@ -45,9 +45,16 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>A pager's template describes one subject, which identifies the incident. A summary message therefore carries only one job's key.</summary>
     internal bool IsPager => this is { Type: "http", Groups: false };
 
-    public bool Wants(Alert alert) =>
-        Letter is null && (Kinds.IsEmpty || alert.Troubles.Any(Kinds.Contains))
-        && (alert.IsAboutJob ? Covers(alert) : !Kinds.IsEmpty || (Jobs.IsEmpty && Labels.IsEmpty && Owners.IsEmpty));
+    public bool Wants(Alert alert)
+    {
+        if (Letter is not null) return false;
+        if (!Kinds.IsEmpty && !alert.Troubles.Any(Kinds.Contains)) return false;
+        if (alert.IsAboutJob) return Covers(alert);
+
+        // A channel with job filters gets node and cluster alerts only if it lists their kind.
+        var hasJobFilter = !Jobs.IsEmpty || !Labels.IsEmpty || !Owners.IsEmpty;
+        return !Kinds.IsEmpty || !hasJobFilter;
+    }
 
     /// <summary>Whether the alert's job matches this channel's filters.</summary>
     public bool Covers(Alert alert)

@@ -59,12 +59,23 @@ public static class Dispatch
     }
 
     /// <summary>Each receiver's next message, with its earliest send time and the reason for any delay.</summary>
-    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now) =>
-        from line in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To))
-        let pending = line.Where(d => !d.IsOver).OrderBy(d => d.State == DeliveryState.Sending ? 0 : IsNews(book, d) ? 1 : 2).ToList()
-        from first in pending.Take(1)
-        let hold = Holds(first, line, pending.Skip(1).Any(d => IsNews(book, d)), policy, now).MaxBy(hold => hold.Until)
-        select (first, hold.Until, hold.Why);
+    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now)
+    {
+        foreach (var queue in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To)))
+        {
+            var pending = queue.Where(d => !d.IsOver).OrderBy(SendOrder).ToList();
+            if (pending.Count == 0) continue;
+            var blocksProblem = pending.Skip(1).Any(d => IsNews(book, d));
+            var longest = Holds(pending[0], queue, blocksProblem, policy, now).MaxBy(hold => hold.Until);
+            yield return (pending[0], longest.Until, longest.Why);
+        }
+
+        int SendOrder(Delivery delivery)
+        {
+            if (delivery.State == DeliveryState.Sending) return 0;
+            return IsNews(book, delivery) ? 1 : 2;
+        }
+    }
 
     /// <summary>The number of notifications that the rate limit allows within <see cref="LongestWait"/>. At least one.</summary>
     internal static int Capacity(IEnumerable<Delivery> line, AlertChannel channel, DateTimeOffset now)

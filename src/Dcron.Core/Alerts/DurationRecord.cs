@@ -19,9 +19,9 @@ public static class DurationRecord
     public static string? WhyExceeded(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
         if (durations is not { Longest: var longest } known || length is not { } ran || ran <= Shortest || ran <= Factor * longest) return null;
-        var why = known.Samples >= LeastSamples ? ran > longest + Margin ? $"{Comparison} {AlertWords.Rounded(longest)}" : null
-            : DueTimes.AreOutlasted(job, now - ran, now) ? Outlasted
-            : null;
+        string? why;
+        if (known.Samples >= LeastSamples) why = ran > longest + Margin ? $"{Comparison} {AlertWords.Rounded(longest)}" : null;
+        else why = DueTimes.AreOutlasted(job, now - ran, now) ? Outlasted : null;
         return why is null ? null : $"it was still running after {AlertWords.Rounded(ran)}; {why}";
     }
 
