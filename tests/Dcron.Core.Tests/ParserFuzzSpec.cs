@@ -8,7 +8,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>What users write is accepted or refused with a message. What is accepted can also be used.</summary>
+/// <summary>Parsers either accept user input or reject it with a message, and accepted input is usable.</summary>
 public sealed class ParserFuzzSpec
 {
     private static readonly DateTimeOffset Now = new(2027, 3, 27, 12, 0, 0, TimeSpan.Zero);
@@ -87,7 +87,7 @@ public sealed class ParserFuzzSpec
         return true;
     }
 
-    // Revisions and the trash keep a job as its document, so that must be readable.
+    // Revisions and the trash store a job as its document, so the document must parse again.
     private static void Use(JobDefinition job)
     {
         Assert.False(job.NextDue(Now) <= Now);

@@ -4,7 +4,7 @@ using static Dcron.Core.Tests.Membership.ListStory;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>What one node does, and when. What all of them do together is for the simulation.</summary>
+/// <summary>Tests the decisions of a single node and their timing. The simulation covers whole clusters.</summary>
 public sealed class ListKeeperSpec
 {
     private static readonly ListedNode A = Node("a"), B = Node("b"), C = Node("c");
@@ -95,7 +95,7 @@ public sealed class ListKeeperSpec
 
     [Theory]
     [InlineData(false, 10)]
-    [InlineData(true, 3)] // they look for a cluster, too: whoever had their ports is gone
+    [InlineData(true, 3)] // the other nodes have restarted, so their old processes are gone
     public void Begins_the_cluster_anew_when_nobody_who_belongs_is_left(bool othersAreBack, double after)
     {
         var story = new ListStory(Node("a", 2)) { List = ListOf(A, B) }.Beats(A, moves: false).Beats(B, moves: false);
@@ -166,9 +166,9 @@ public sealed class ListKeeperSpec
     }
 
     [Theory]
-    [InlineData("a", true, 0)] // two of three
-    [InlineData("c", true, 4)] // one of three lets the others go first
-    [InlineData("c", false, 0)] // they do not reach the store, either
+    [InlineData("a", true, 0)] // the majority acts immediately
+    [InlineData("c", true, 4)] // the minority lets the majority act first
+    [InlineData("c", false, 0)] // the majority cannot reach the store either
     public void Goes_on_after_a_cut_at_once_or_when_the_others_have_had_their_turn(string self, bool othersReachTheStore, double after)
     {
         var story = Member(self == "a" ? [A, B, C] : [C, A, B], ListOf(A, B, C)).Beats(A, othersReachTheStore).Beats(B, othersReachTheStore).Beats(C, othersReachTheStore);
@@ -267,7 +267,7 @@ public sealed class ListKeeperSpec
 
     private static ListStory Member(params ImmutableArray<ListedNode> nodes) => Member(nodes, ListOf(nodes));
 
-    // The first is the node itself.
+    // The first node is the one under test.
     private static ListStory Member(ImmutableArray<ListedNode> nodes, MemberList list) => new(nodes[0]) { List = list, Gossip = Sees(nodes) };
 
     private static ListChange Written(ListStory story, double within, double notBefore = 0)

@@ -4,7 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>One scheduler node that keeps the list: the spec moves its clock, and says what gossip and the store tell it. What it writes is stored.</summary>
+/// <summary>Drives one node's membership coordinator with a fake clock, gossip view and store.</summary>
 internal sealed class ListStory
 {
     public const string Name = "payroll";
@@ -32,10 +32,10 @@ internal sealed class ListStory
 
     public GossipView Gossip { get; set; } = GossipView.None;
 
-    /// <summary>A store without any list from which something has been scheduled before.</summary>
+    /// <summary>Whether a scheduler has used the store before, even if it has no membership table.</summary>
     public bool HasTerms { get; init; }
 
-    /// <summary>Process <paramref name="process"/> of a node whose host has its name.</summary>
+    /// <summary>Creates an incarnation of a node. The node's name is also its host name.</summary>
     public static ListedNode Node(string name, long process = 1) => new(new Incarnation((1000 * process) + name[0]), name, $"{name}:4053");
 
     public static MemberList ListOf(params ImmutableArray<ListedNode> nodes) =>
@@ -52,12 +52,12 @@ internal sealed class ListStory
 
     public void Refuses(ListedNode node, bool isCertain = false) => Keeper.NoteRefusal(node.Process, isCertain, now);
 
-    /// <summary>Lets time pass in which it does not reach the store.</summary>
+    /// <summary>Advances the clock without polling the store.</summary>
     public void WithoutStore(double seconds) => now += TimeSpan.FromSeconds(seconds);
 
     public MembershipVerdict WordOn(ListedNode executor) => Keeper.WordOn(executor.Process, now);
 
-    /// <summary>Lets time pass until it does something; null: it does nothing for that long.</summary>
+    /// <summary>Advances the clock until the coordinator takes a step. Null if it takes none in that time.</summary>
     public (double Seconds, MembershipStep Step)? Until(double seconds)
     {
         var from = now;

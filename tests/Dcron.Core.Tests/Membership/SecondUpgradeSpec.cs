@@ -3,7 +3,7 @@ using static Dcron.Core.Tests.Membership.ListStory;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>A cluster that went back to a release without a list lives on, though its list shows no sign of life.</summary>
+/// <summary>A cluster that was rolled back to a release without a membership table is alive, although its table has no heartbeats.</summary>
 public sealed class SecondUpgradeSpec
 {
     private static readonly ListedNode A = Node("a"), Again = Node("a", 2), Old = Node("b");

@@ -120,10 +120,10 @@ public sealed class BulkAccountingSpec
         return builder.Build().SingleOrDefault() ?? JobSummary.Empty(name);
     }
 
-    /// <returns>The view, what the history and the scheduler know together, and the part of it that the history has.</returns>
+    /// <returns>The job's view, all runs known to the history or the scheduler, and only those in the history.</returns>
     private (JobView Job, RecordedRange Whole, RecordedRange Recorded) AnyJob(string name)
     {
-        // The window has the hour that Berlin repeats.
+        // The window includes the repeated hour at the end of daylight saving time in Berlin.
         var schedule = Any("*/5 * * * * *", "*/20 * * * * *", "* * * * *", "H/7 * * * *", "0,1,5 * * * * | H * * * *", "50 2 * * *");
         var job = Define(name, schedule, Any("UTC", "Europe/Berlin"));
         job = job with { ExpiresAt = Any<DateTimeOffset?>(null, null, null, Now.AddMinutes(-9)) };

@@ -5,7 +5,7 @@ namespace Dcron.Core.Tests.Night;
 
 public sealed class NightWindowSpec
 {
-    // Monday 08:30 in Berlin, where the clocks were put back on Sunday.
+    // Monday 08:30 in Berlin, the day after daylight saving time ended.
     private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2026-10-26T07:30:00.4Z");
     private static readonly TimeZoneInfo Berlin = TimeZones.Find("Europe/Berlin")!;
 

@@ -11,7 +11,7 @@ public sealed class RerunOrderSpec
 {
     private static readonly DateTimeOffset Now = Due.AddDays(5);
 
-    /// <param name="states">Of a diamond on the day before, as <c>job=state@seconds ago</c>.</param>
+    /// <param name="states">States of the diamond workflow's jobs for the previous day, as <c>job=state@secondsAgo</c>.</param>
     [Theory]
     [InlineData("", true)]
     [InlineData("left=open", false)]

@@ -7,7 +7,7 @@ namespace Dcron.Core.Tests.Night;
 
 public sealed class WorkflowGraphSpec
 {
-    /// <param name="drawn">Layers between bars. A job in brackets is an edge that passes through.</param>
+    /// <param name="drawn">The expected layers, separated by bars. A name in parentheses is an edge that crosses the layer.</param>
     [Theory]
     [InlineData("a", "a", "")]
     [InlineData("a b:a c:b other", "b", "a | b | c")]

@@ -42,7 +42,7 @@ public sealed class DeparturesSpec
         else Assert.Contains(expected, said);
     }
 
-    // "s1" schedules, "e2!" executes and does not answer.
+    // "s1" is a scheduler node, and "e2!" is an unreachable executor.
     private static ImmutableArray<NodeView> Nodes(string cluster) => [.. cluster.Split(' ').Select(text => new NodeView(
         text.TrimEnd('!'), "", [text[0] == 's' ? NodeRoles.Scheduler : NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, text.EndsWith('!') ? "unreachable" : "up", 0, 0, 0, null))];
 

@@ -56,7 +56,7 @@ public sealed class RosterSpec
 
     private static string Told(Roster roster, int second) => string.Join(", ", roster.At(Noon.AddSeconds(second))!.Values.Select(c => $"{c.Node} {c.Standing}"));
 
-    // A node that is gone may be forgotten.
+    // Compaction may drop departed nodes.
     private static string Standing(Roster roster, int second) =>
         string.Join(", ", roster.At(Noon.AddSeconds(second))!.Values.Where(c => c.Standing != NodeStanding.Gone).Select(c => $"{c.Node} {c.Standing}"));
 

@@ -63,7 +63,7 @@ public sealed class TargetingSpec
         Assert.Contains("dc=eu and disk=ssd", Targeting.WhyNone(new Target(Tags("dc=eu disk=ssd"), 1), Ten), StringComparison.Ordinal);
     }
 
-    // Within 5 % of the whole, that is 1,000 plus or minus 50, would be asked too much of chance in each of ten places; three standard deviations are 90.
+    // Allows 1,000 ± 100 per node. Three standard deviations are 90, so a 5 % tolerance would fail by chance.
     private static void AssertEven(IEnumerable<ExecutionId> executions)
     {
         var counts = executions.GroupBy(e => Targeting.Choose(Target.AnyOneNode, Ten, e)[0].Name).ToDictionary(g => g.Key, g => g.Count());
