@@ -10,7 +10,7 @@ public sealed class ListKeeperSpec
     private static readonly ListedNode A = Node("a"), B = Node("b"), C = Node("c");
 
     [Fact]
-    public void Begins_a_cluster_at_once_where_the_store_is_new_and_writes_that_first()
+    public void Founds_a_cluster_immediately_on_a_new_store_after_writing_the_table()
     {
         var story = new ListStory(A);
 
@@ -19,7 +19,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Joins_whoever_shows_signs_of_life()
+    public void Joins_only_nodes_with_an_advancing_heartbeat()
     {
         var story = new ListStory(A) { List = ListOf(B, C) }.Beats(B, moves: true).Beats(C, moves: false);
 
@@ -27,7 +27,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Soon_asks_one_more_that_shows_signs_of_life()
+    public void Soon_retries_the_join_when_another_heartbeat_starts_advancing()
     {
         var story = new ListStory(A) { List = ListOf(B, C) }.Beats(B, moves: true).Beats(C, moves: false);
         Assert.NotNull(story.Until(2));
@@ -38,7 +38,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Does_not_join_one_that_has_not_read_yet_that_it_was_taken_out()
+    public void Does_not_join_a_downed_node_that_still_sends_heartbeats()
     {
         var list = ListOf(B, C).With(new ListChange("out", ListChangeKind.TakenOut, B.Name, "", default, [C]));
         var story = new ListStory(A) { List = list }.Beats(B, moves: true).Beats(C, moves: true);
@@ -47,7 +47,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Gives_leave_as_soon_as_it_is_on_the_list()
+    public void Confirms_leases_as_soon_as_it_is_in_the_membership_table()
     {
         var joining = new SeenNode(A, Schedules: true, KeepsList: true, SeenStatus.Joining);
         var story = new ListStory(A) { List = ListOf(B), Gossip = new GossipView([joining, .. Sees(B).Nodes], []) };
@@ -63,7 +63,7 @@ public sealed class ListKeeperSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Lets_its_connections_come_back_when_it_was_cut_off_from_everything_itself(bool executorJoinsAfterTheCut)
+    public void Waits_for_reconnection_before_downing_others_after_its_own_isolation(bool executorJoinsAfterTheCut)
     {
         var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A, B) };
         story.Until(1);
@@ -78,7 +78,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Does_not_blame_an_executor_for_the_silence_that_its_own_cut_has_left()
+    public void Delays_downing_an_unreachable_executor_after_its_own_isolation()
     {
         var executor = new SeenNode(Node("e"), Schedules: false, KeepsList: false, SeenStatus.Up);
         var story = new ListStory(A) { List = ListOf(A, B), Gossip = new([.. Sees(A, B).Nodes, executor], []) };
@@ -96,7 +96,7 @@ public sealed class ListKeeperSpec
     [Theory]
     [InlineData(false, 10)]
     [InlineData(true, 3)] // the other nodes have restarted, so their old processes are gone
-    public void Begins_the_cluster_anew_when_nobody_who_belongs_is_left(bool othersAreBack, double after)
+    public void Founds_a_new_cluster_when_no_member_is_alive(bool othersAreBack, double after)
     {
         var story = new ListStory(Node("a", 2)) { List = ListOf(A, B) }.Beats(A, moves: false).Beats(B, moves: false);
         if (othersAreBack) story.Beats(Node("b", 2), moves: true, belongs: false);
@@ -106,7 +106,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Leaves_one_that_has_just_begun_the_cluster_anew_time_to_show_that_it_lives()
+    public void Waits_for_the_heartbeat_of_a_node_that_just_founded_a_cluster()
     {
         var other = Node("b", 2);
         var story = new ListStory(Node("a", 2)) { List = ListOf(A, B) }.Beats(other, moves: true, belongs: false);
@@ -120,7 +120,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Gives_a_cluster_that_keeps_no_list_yet_time_to_let_it_in()
+    public void Tries_to_join_a_cluster_without_a_table_before_founding_one()
     {
         var story = new ListStory(A, B.Address) { HasTerms = true };
 
@@ -131,7 +131,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Goes_on_alone_when_the_ports_of_both_others_are_closed_and_their_beats_stand_still()
+    public void Downs_both_peers_when_their_ports_close_and_heartbeats_stop()
     {
         var story = Member(A, B, C).Beats(B, moves: true).Beats(C, moves: true);
         Assert.Null(story.Until(5));
@@ -145,7 +145,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Takes_nobody_out_whose_port_refuses_while_its_beat_moves()
+    public void Keeps_a_node_that_refuses_connections_but_still_sends_heartbeats()
     {
         var story = Member(A, B, C).Beats(B, moves: true).Beats(C, moves: true);
         story.Refuses(B);
@@ -155,7 +155,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Takes_one_out_at_once_when_most_find_its_port_closed()
+    public void Downs_a_node_immediately_when_a_majority_finds_its_port_closed()
     {
         var story = Member(A, B, C).Beats(B, moves: true).Beats(C, moves: true);
         Assert.Null(story.Until(5));
@@ -169,7 +169,7 @@ public sealed class ListKeeperSpec
     [InlineData("a", true, 0)] // the majority acts immediately
     [InlineData("c", true, 4)] // the minority lets the majority act first
     [InlineData("c", false, 0)] // the majority cannot reach the store either
-    public void Goes_on_after_a_cut_at_once_or_when_the_others_have_had_their_turn(string self, bool othersReachTheStore, double after)
+    public void After_a_partition_the_minority_waits_for_a_live_majority_to_act(string self, bool othersReachTheStore, double after)
     {
         var story = Member(self == "a" ? [A, B, C] : [C, A, B], ListOf(A, B, C)).Beats(A, othersReachTheStore).Beats(B, othersReachTheStore).Beats(C, othersReachTheStore);
         Assert.Null(story.Until(5));
@@ -181,7 +181,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Takes_nobody_out_when_it_is_the_one_whom_others_do_not_hear()
+    public void Downs_no_node_while_it_is_itself_unreachable()
     {
         var story = Member(A, B, C);
         story.Gossip = story.Gossip with { Silent = null };
@@ -190,7 +190,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Notes_who_joins_and_strikes_off_whose_place_is_taken()
+    public void Records_joining_nodes_and_removes_a_replaced_incarnation()
     {
         var story = Member(A, B);
         var again = Node("b", 2);
@@ -202,7 +202,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Ends_when_another_has_taken_it_out_and_says_who_and_why()
+    public void Stops_when_downed_and_reports_by_which_node_and_why()
     {
         var story = Member(A, B);
         story.Until(1);
@@ -213,7 +213,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Ends_when_the_store_holds_an_older_list_than_before()
+    public void Stops_when_the_membership_table_reverts_to_an_older_version()
     {
         var story = Member(A, B);
         var older = story.List;
@@ -229,7 +229,7 @@ public sealed class ListKeeperSpec
     [Theory]
     [InlineData(3, false)] // a crash of the store
     [InlineData(20, true)]
-    public void Ends_when_the_store_was_restored_though_the_list_is_the_same(int lostBeats, bool ends)
+    public void Stops_when_lost_heartbeats_reveal_a_restored_store(int lostBeats, bool ends)
     {
         var story = new ListStory(A) { List = ListOf(A), Gossip = Sees(A) };
         Assert.Null(story.Until(10));
@@ -251,7 +251,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Strikes_itself_off_when_it_has_left()
+    public void Removes_itself_from_the_table_after_leaving()
     {
         var story = Member(A);
         story.Keeper.Leave();

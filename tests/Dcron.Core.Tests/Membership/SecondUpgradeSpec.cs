@@ -9,7 +9,7 @@ public sealed class SecondUpgradeSpec
     private static readonly ListedNode A = Node("a"), Again = Node("a", 2), Old = Node("b");
 
     [Fact]
-    public void The_first_node_asks_the_seeds_and_then_takes_the_list_up()
+    public void The_first_upgraded_node_joins_the_seeds_and_takes_over_the_table()
     {
         var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
 
@@ -20,7 +20,7 @@ public sealed class SecondUpgradeSpec
     }
 
     [Fact]
-    public void It_begins_a_cluster_only_when_they_have_not_answered_for_long()
+    public void Founds_a_cluster_only_after_repeated_unanswered_joins()
     {
         var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
 
@@ -30,7 +30,7 @@ public sealed class SecondUpgradeSpec
     }
 
     [Fact]
-    public void It_asks_also_where_all_were_stopped_to_go_back()
+    public void Tries_the_seeds_even_if_all_nodes_were_stopped_for_the_rollback()
     {
         var adopted = MemberList.First("c1", Name, new ListChange("1", ListChangeKind.Founded, "a", MemberList.Adopted, default, [A]));
         var story = new ListStory(Again, Old.Address) { List = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])) };

@@ -22,7 +22,7 @@ public sealed class BulkAccountingSpec
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Counts_a_job_exactly_as_its_whole_history_does(int seed)
+    public void Bulk_counts_match_counts_from_the_full_history(int seed)
     {
         random = new Random(seed);
         var (model, tally) = (new NightTally(Question, Now), new NightTally(Question, Now));
@@ -50,7 +50,7 @@ public sealed class BulkAccountingSpec
     }
 
     [Fact]
-    public void Does_not_trust_an_outdated_view_about_what_is_open()
+    public void Does_not_trust_a_stale_view_for_open_executions()
     {
         var job = new JobView(Define("a", "0 * * * *"), 1, Now.AddDays(-1), Now.AddDays(-1), null, Now.AddHours(-1), [], [], []);
 

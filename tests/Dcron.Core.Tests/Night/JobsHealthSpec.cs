@@ -58,7 +58,7 @@ public sealed class JobsHealthSpec
     [InlineData("left", "any", "")]
     [InlineData("left right", "any", "left right")]
     [InlineData("top", "any", "top")]
-    public void A_dependent_job_names_the_pauses_that_stop_it(string paused, string join, string expected)
+    public void Lists_the_paused_upstream_jobs_that_block_a_dependent_job(string paused, string join, string expected)
     {
         var jobs = Workflows.ViewsOf(Workflows.Diamond)
             .ConvertAll(job => paused.Split(' ').Contains(job.Definition.Name.Value) ? job with { Pause = new Pause(Due, "") } : job);
@@ -70,7 +70,7 @@ public sealed class JobsHealthSpec
     }
 
     [Fact]
-    public void A_report_lists_firing_alerts_and_breaches_of_its_window_that_its_groups_do_not_explain()
+    public void A_report_lists_firing_and_resolved_alerts_that_no_failure_group_explains()
     {
         Assert.True(NightWindow.TryParse("2h", Due.AddHours(1), TimeZoneInfo.Utc, out var window, out _));
         var later = Job("later", "", Outcome.Succeeded) with { Alerts = [new JobAlert("failed", Due.AddHours(2), "exit code 1")] };

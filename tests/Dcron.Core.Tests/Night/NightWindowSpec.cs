@@ -30,7 +30,7 @@ public sealed class NightWindowSpec
     [InlineData("from friday 18:00 to monday 08:00", "Fri 23 Oct 18:00", "Mon 26 Oct 08:00")]
     [InlineData("1 oct to 2026-10-02", "Thu 1 Oct 00:00", "Sat 3 Oct 00:00")]
     [InlineData("December 24", "Wed 24 Dec 00:00", "Thu 25 Dec 00:00")]
-    public void Reads_what_people_say_and_its_own_links(string words, string from, string to)
+    public void Parses_natural_language_ranges_and_their_exact_form(string words, string from, string to)
     {
         Assert.True(NightWindow.TryParse(words, Now, Berlin, out var window, out var problem), problem);
         Assert.Equal($"{from} to {to}, Europe/Berlin", window.Span);
@@ -46,7 +46,7 @@ public sealed class NightWindowSpec
     [InlineData("2026-12-24", "is in the future")]
     [InlineData("2026-10-20 to 2026-10-10", "ends before")]
     [InlineData("900d", "longer than a year")]
-    public void Says_what_is_wrong(string words, string expected)
+    public void Explains_why_a_time_range_is_invalid(string words, string expected)
     {
         Assert.False(NightWindow.TryParse(words, Now, Berlin, out _, out var problem));
         Assert.Contains(expected, problem, StringComparison.Ordinal);

@@ -18,7 +18,7 @@ public sealed class OutputLinesSpec
     [InlineData("cp: cannot stat 'a'\n03:00:01 INFO could not find more work\nPassed: 3, Failed: 0\n3 passed, 0 failed\n", "cp: cannot stat 'a'")]
     [InlineData("fail: Export[0]\n      System.TimeoutException: no answer\n         at Export.Run()\n", "System.TimeoutException: no answer")]
     [InlineData(" \n", null)]
-    public void Finds_the_line_that_tells_why(string output, string? cause) => Assert.Equal(cause, OutputLines.Cause(OutputLines.Of(output)));
+    public void Finds_the_line_with_the_failure_cause(string output, string? cause) => Assert.Equal(cause, OutputLines.Cause(OutputLines.Of(output)));
 
     // Written in dbt's format, not captured from dbt.
     [Fact]
@@ -38,7 +38,7 @@ public sealed class OutputLinesSpec
         Assert.Equal("Killed", OutputLines.Cause(["ERROR: no cache", .. Enumerable.Repeat("loading", 60), "Killed"]));
 
     [Fact]
-    public void Never_takes_a_note_of_Dcron_for_the_cause()
+    public void Never_reports_a_Dcron_output_note_as_the_cause()
     {
         const string note = $"{OutputNotes.NotMailed}sendmail failed with an error]";
         Assert.Equal("no rates", OutputLines.Cause(["no rates", note]));
@@ -60,7 +60,7 @@ public sealed class OutputLinesSpec
     [InlineData("cannot open /srv/in/acme/a", "cannot open /srv/in/globex/b")]
     [InlineData(@"Access to 'D:\in\a' is denied", @"Access to 'D:\in\b' is denied")]
     [InlineData("<Connection at 0x7f434f832710> lost after 12 ms", "<Connection at 0x7fab4f8c3350> lost after 340 ms")]
-    public void One_cause_has_one_shape(string one, string other) => Assert.Equal(OutputLines.Shape(one), OutputLines.Shape(other));
+    public void Lines_with_the_same_cause_normalize_to_the_same_text(string one, string other) => Assert.Equal(OutputLines.Shape(one), OutputLines.Shape(other));
 
     [Theory]
     [InlineData("db1.example.org refused", "db2.example.org refused")]
@@ -69,7 +69,7 @@ public sealed class OutputLinesSpec
     [InlineData("GET https://a.example.org/x.csv: 500", "GET https://b.example.org/x.csv: 500")]
     [InlineData("no table public.orders", "no table public.users")]
     [InlineData("/srv/in/a: Permission denied", "/srv/in/a: No such file or directory")]
-    public void Different_causes_have_different_shapes(string one, string other) => Assert.NotEqual(OutputLines.Shape(one), OutputLines.Shape(other));
+    public void Lines_with_different_causes_normalize_to_different_text(string one, string other) => Assert.NotEqual(OutputLines.Shape(one), OutputLines.Shape(other));
 
     // At this size, a pattern that is quadratic in the input ends in a regex timeout.
     [Theory]
@@ -96,9 +96,9 @@ public sealed class OutputLinesSpec
     }
 
     [Fact]
-    public void Other_numbers_make_no_line_new() => Assert.Equal(["no rates"], OutputLines.New(["read 1,204 rows", "no rates"], ["read 98 rows", "done"]));
+    public void A_line_that_differs_only_in_numbers_is_not_new() => Assert.Equal(["no rates"], OutputLines.New(["read 1,204 rows", "no rates"], ["read 98 rows", "done"]));
 
     [Fact]
-    public void Cuts_a_long_line_around_what_was_looked_for() =>
+    public void Truncates_a_long_line_around_the_search_match() =>
         Assert.Matches("^…x{40}Needle.{1,260}$", Assert.Single(OutputLines.With($"a\n{new string('x', 900)}Needle{new string('y', 900)}", "needle")));
 }

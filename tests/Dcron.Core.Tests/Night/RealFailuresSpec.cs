@@ -59,7 +59,7 @@ public sealed class RealFailuresSpec
     }
 
     [Fact]
-    public void Groups_the_fixtures_with_one_cause_and_no_others()
+    public void Groups_only_fixtures_that_share_a_cause()
     {
         var groups = Directory.GetFiles(Folder, "*.txt").Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)
             .GroupBy(fixture => OutputLines.Shape(OutputLines.Cause(OutputLines.Of(Read(fixture)))!)).Where(group => group.Count() > 1);
@@ -76,7 +76,7 @@ public sealed class RealFailuresSpec
     [Theory]
     [InlineData("make-config", true)]
     [InlineData("make-silent", false)]
-    public void A_trailer_alone_is_not_a_cause_that_jobs_share(string fixture, bool isShared)
+    public void A_generic_closing_error_line_is_not_a_shared_cause(string fixture, bool isShared)
     {
         var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("build"), DateTimeOffset.UnixEpoch), "n1", 1);
         var attempt = new AttemptView(id, AttemptState.Ended, null, null, null) { Output = Read(fixture) };

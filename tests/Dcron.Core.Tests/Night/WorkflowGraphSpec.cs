@@ -61,7 +61,7 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void A_job_that_is_not_seen_is_counted_and_never_named()
+    public void A_hidden_job_is_counted_but_never_named()
     {
         var chains = Chains(Diamond, hidden: "right");
 
@@ -73,7 +73,7 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void Each_failed_branch_repairs_the_other_for_the_due_times_that_both_failed()
+    public void A_repair_reruns_both_branches_for_due_times_when_both_failed()
     {
         DueFate[] fates =
         [
@@ -89,7 +89,7 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void Causes_are_ordered_by_the_jobs_that_they_block()
+    public void Causes_are_ordered_by_the_number_of_blocked_jobs()
     {
         DueFate[] fates =
         [
@@ -103,7 +103,7 @@ public sealed class WorkflowGraphSpec
     }
 
     [Fact]
-    public void The_latest_due_time_of_a_step_is_that_of_its_upstream_jobs_and_not_of_a_manual_run()
+    public void A_dependent_job_takes_its_latest_due_time_from_scheduled_upstream_runs()
     {
         var jobs = ViewsOf(Diamond);
         var id = ExecutionId.Scheduled(JobId.Of("top"), Due);

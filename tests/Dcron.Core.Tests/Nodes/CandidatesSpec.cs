@@ -15,7 +15,7 @@ public sealed class CandidatesSpec
     [InlineData("gpu=yes dc=eu", NodeStanding.Draining, "it was being drained")]
     [InlineData("gpu=yes dc=eu", NodeStanding.Unreachable, "it was unreachable")]
     [InlineData("gpu=yes dc=eu", NodeStanding.Unheard, "it had not yet reported to the new active scheduler")]
-    public void Says_why_a_node_is_none(string tags, NodeStanding standing, string? reason)
+    public void Explains_why_a_node_is_not_a_candidate(string tags, NodeStanding standing, string? reason)
     {
         var candidates = Of(Gpu, Node("n1", tags, standing));
 
@@ -24,7 +24,7 @@ public sealed class CandidatesSpec
     }
 
     [Fact]
-    public void Leaves_out_who_is_gone_and_names_who_runs_no_work()
+    public void Omits_departed_nodes_and_lists_nodes_without_the_executor_role()
     {
         var candidates = Candidates.Of(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "", NodeStanding.Gone)), ["s1", "n1"], _ => null);
 
@@ -33,7 +33,7 @@ public sealed class CandidatesSpec
     }
 
     [Fact]
-    public void Leaves_out_whom_a_retry_may_not_go_to()
+    public void Excludes_nodes_that_a_retry_must_avoid()
     {
         var candidates = Candidates.Of(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "")), [], n => n == "n1" ? "attempt 1 ran there" : null);
 
@@ -42,7 +42,7 @@ public sealed class CandidatesSpec
     }
 
     [Fact]
-    public void Names_the_first_of_many_and_counts_the_rest()
+    public void Lists_a_limited_number_of_candidates_but_counts_all()
     {
         var candidates = Of(Target.AnyOneNode, [.. Enumerable.Range(100, 50).Select(i => Node($"n{i}", ""))]);
 
@@ -51,14 +51,14 @@ public sealed class CandidatesSpec
     }
 
     [Fact]
-    public void Says_which_tags_nobody_has()
+    public void Lists_required_tags_that_no_node_has()
     {
         Assert.Equal(["gpu=yes"], Candidates.TagsNobodyHas(Gpu, [Node("n1", "dc=eu"), Node("n2", "gpu=no")]));
         Assert.Empty(Candidates.TagsNobodyHas(Gpu, [Node("n1", "dc=eu"), Node("n2", "gpu=yes")]));
     }
 
     [Fact]
-    public void Finds_the_settings_that_differ_and_who_has_which()
+    public void Reports_mismatched_settings_with_the_value_on_each_node()
     {
         var alike = Settings("dcron.limits.cluster=10 dcron.executor.warrant=3s");
 

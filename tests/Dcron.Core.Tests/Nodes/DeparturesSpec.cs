@@ -10,7 +10,7 @@ public sealed class DeparturesSpec
     [InlineData("s1 e2", "e2", null)]
     [InlineData("s1 e2", "s1", "'s1' is the only scheduler node that is up")]
     [InlineData("s1 s2!", "s1", "'s1' is the only scheduler node that is up")]
-    public void Tells_why_a_node_should_not_leave(string cluster, string node, string? why) => Says(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
+    public void Explains_why_a_node_should_not_leave(string cluster, string node, string? why) => Says(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
 
     [Theory]
     [InlineData("s1 s2 s3!", "s3", null)]
@@ -19,7 +19,7 @@ public sealed class DeparturesSpec
     [InlineData("s1 s2! s3!", "s2", "2 of 3 scheduler nodes are unreachable")]
     [InlineData("s1 s2!", "s2", "1 of 2 scheduler nodes are unreachable")]
     [InlineData("s1 s2! e3!", "e3", null)]
-    public void Tells_why_nodes_should_not_count_as_dead(string cluster, string down, string? why) =>
+    public void Explains_why_nodes_should_not_be_downed(string cluster, string down, string? why) =>
         Says(why, Departures.WhyNotDown([.. down.Split(' ').Select(n => Find(cluster, n))], Nodes(cluster)));
 
     [Theory]
@@ -27,13 +27,13 @@ public sealed class DeparturesSpec
     [InlineData("s1 s2", 2, "it has running attempts (2)")]
     [InlineData("s1 e2", 0, "No standby scheduler node")]
     [InlineData("s1 s2!", 0, "No standby scheduler node")]
-    public void Tells_why_the_scheduler_should_not_move(string cluster, int running, string? why) =>
+    public void Explains_why_the_scheduler_should_not_hand_over(string cluster, int running, string? why) =>
         Says(why, Departures.WhyNotHandOver(Find(cluster, "s1") with { Running = running }, Nodes(cluster)));
 
     [Theory]
     [InlineData(3, null)]
     [InlineData(2, "it has running attempts (1)")]
-    public void Commands_that_will_be_adopted_do_not_stand_in_the_way_of_a_handover(int adoptable, string? why) =>
+    public void Adoptable_commands_do_not_block_a_handover(int adoptable, string? why) =>
         Says(why, Departures.WhyNotHandOver(Find("s1 s2", "s1") with { Running = 3, Adoptable = adoptable }, Nodes("s1 s2")));
 
     private static void Says(string? expected, string? said)

@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests.Nodes;
 public sealed class NodeListSpec
 {
     [Fact]
-    public void Finds_what_a_walk_through_all_nodes_finds_after_every_change() => Gen.Select(Gen.Int[0, 9], Gen.Int[-4, 8]).Array[40].Seeded().Sample(
+    public void The_index_matches_a_linear_scan_after_every_change() => Gen.Select(Gen.Int[0, 9], Gen.Int[-4, 8]).Array[40].Seeded().Sample(
         changes =>
         {
             var (indexed, plain) = (new NodeList(), new SortedDictionary<string, NodeInfo>(StringComparer.Ordinal));
@@ -27,7 +27,7 @@ public sealed class NodeListSpec
     [Theory]
     [InlineData("backup.20260102T030405Z")]
     [InlineData("backup.20261124T000000Z.m4f1d09ab")]
-    public void Chooses_among_thousands_by_the_hash_of_the_executions_text(string execution)
+    public void Chooses_among_thousands_of_nodes_by_the_execution_ID_hash(string execution)
     {
         var nodes = new NodeList();
         for (var i = 0; i < 5000; i++) nodes.Set(new NodeInfo($"n{i:0000}", new Incarnation(i), Tags(4)));

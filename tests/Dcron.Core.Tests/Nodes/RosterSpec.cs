@@ -9,7 +9,7 @@ public sealed class RosterSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Tells_how_each_node_stood_at_an_instant()
+    public void Returns_the_status_of_each_node_at_a_given_time()
     {
         var roster = Roster.None.Add([At(0, "n1"), At(1, "n2"), At(2, "n1", NodeStanding.Draining), At(3, "n1", NodeStanding.Gone)]);
 
@@ -21,7 +21,7 @@ public sealed class RosterSpec
     }
 
     [Fact]
-    public void Knows_after_a_takeover_only_whom_the_new_scheduler_has_heard()
+    public void After_a_failover_a_node_is_unknown_until_it_reports()
     {
         var roster = Roster.None.Add([At(0, "n1"), At(0, "n2"), RosterChange.TakenOver(Noon.AddSeconds(5)), At(6, "n2")]);
 
@@ -30,7 +30,7 @@ public sealed class RosterSpec
     }
 
     [Fact]
-    public void Draws_the_oldest_changes_together_and_then_does_not_know_what_was_before()
+    public void Compacts_the_oldest_changes_and_forgets_earlier_states()
     {
         var changes = Enumerable.Range(0, 5_000).Select(i => At(i, $"n{i % 7}", i % 3 == 0 ? NodeStanding.Unreachable : NodeStanding.Able)).ToList();
 
@@ -43,7 +43,7 @@ public sealed class RosterSpec
     }
 
     [Fact]
-    public void Says_the_same_of_what_it_still_knows_however_often_changes_were_drawn_together() =>
+    public void Repeated_compaction_preserves_recent_states() =>
         Gen.Select(Gen.Int[0, 4], Gen.Enum<NodeStanding>()).Array[1_100, 1_400].Seeded().Sample(
             drawn =>
             {

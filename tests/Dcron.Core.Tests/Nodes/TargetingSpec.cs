@@ -30,7 +30,7 @@ public sealed class TargetingSpec
     public void Spreads_many_jobs_of_one_due_time_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => At($"job-{i}", 0)));
 
     [Fact]
-    public void Chooses_the_same_for_the_same()
+    public void Node_selection_is_deterministic()
     {
         Assert.Equal(Targeting.Choose(Target.AnyOneNode, Ten, At("j", 7)), Targeting.Choose(Target.AnyOneNode, Ten, At("j", 7)));
     }
@@ -41,14 +41,14 @@ public sealed class TargetingSpec
     [InlineData(10, 10)]
     [InlineData(20, 10)]
     [InlineData(null, 10)]
-    public void Chooses_as_many_different_nodes_as_there_are_and_no_more_than_wanted(int? wanted, int expected)
+    public void Chooses_distinct_nodes_up_to_the_requested_count(int? wanted, int expected)
     {
         var chosen = Targeting.Choose(Target.AnyOneNode with { Nodes = wanted }, Ten, At("j", 3));
         Assert.Equal((expected, expected), (chosen.Count, chosen.Distinct().Count()));
     }
 
     [Fact]
-    public void Chooses_another_than_those_taken()
+    public void Chooses_a_node_that_is_not_excluded()
     {
         var nodes = Ten[..3];
         Assert.Equal("n1", Targeting.ChooseOther(Target.AnyOneNode, nodes, At("j", 3), ["n0", "n2"])?.Name);
@@ -57,7 +57,7 @@ public sealed class TargetingSpec
     }
 
     [Fact]
-    public void Says_what_was_missing()
+    public void Explains_why_no_node_is_eligible()
     {
         Assert.Equal("no eligible node: no executor is up", Targeting.WhyNone(Target.AnyOneNode, []));
         Assert.Contains("dc=eu and disk=ssd", Targeting.WhyNone(new Target(Tags("dc=eu disk=ssd"), 1), Ten), StringComparison.Ordinal);

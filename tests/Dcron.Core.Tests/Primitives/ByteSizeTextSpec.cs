@@ -22,9 +22,9 @@ public sealed class ByteSizeTextSpec
     [InlineData("1.5GiB")]
     [InlineData("-1B")]
     [InlineData("99999999999TiB")]
-    public void Refuses_what_is_no_size(string text) => Assert.False(ByteSizeText.TryParse(text, out _));
+    public void Rejects_an_invalid_size(string text) => Assert.False(ByteSizeText.TryParse(text, out _));
 
     [Fact]
-    public void Reads_every_size_that_it_writes() =>
+    public void Formatted_sizes_round_trip() =>
         Gen.Long[0, long.MaxValue].Seeded().Sample(bytes => ByteSizeText.TryParse(ByteSizeText.Format(bytes), out var read) && read == bytes);
 }

@@ -35,10 +35,10 @@ public sealed class DurationTextSpec
     [InlineData("99999999999999999999d")]
     [InlineData("9223372036854775807w")]
     [InlineData("9223372036854775807d9223372036854775807h")]
-    public void Refuses_anything_else(string? text) => Assert.False(DurationText.TryParse(text, out _));
+    public void Rejects_an_invalid_duration(string? text) => Assert.False(DurationText.TryParse(text, out _));
 
     [Fact]
-    public void Says_what_a_duration_is_when_it_refuses_one()
+    public void The_parse_error_describes_the_duration_format()
     {
         var refused = Assert.Throws<FormatException>(() => DurationText.Parse("soon"));
         Assert.Equal("'soon' is not a duration: numbers with the units w, d, h, m, s, ms, the larger first (for example: 1h30m)", refused.Message);
@@ -51,14 +51,14 @@ public sealed class DurationTextSpec
     [InlineData("36h", "1d12h")]
     [InlineData("1500ms", "1s500ms")]
     [InlineData("60m", "1h")]
-    public void Writes_one_form_for_each_span(string text, string written) => Assert.Equal(written, DurationText.Format(DurationText.Parse(text)));
+    public void Formats_a_duration_in_canonical_form(string text, string written) => Assert.Equal(written, DurationText.Format(DurationText.Parse(text)));
 
     [Fact]
     public void Refuses_to_write_a_negative_span() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => DurationText.Format(TimeSpan.FromSeconds(-1)));
 
     [Fact]
-    public void Reads_back_what_it_writes() =>
+    public void Formatted_durations_round_trip() =>
         Gen.Long[0, TimeSpan.MaxValue.Ticks / TimeSpan.TicksPerMillisecond].Seeded().Sample(milliseconds =>
         {
             var span = TimeSpan.FromTicks(milliseconds * TimeSpan.TicksPerMillisecond);

@@ -11,7 +11,7 @@ public sealed class InstantsSpec
     [InlineData("2026-12-24T02:30:00.5-04:30", "2026-12-24T07:00:00.5Z")]
     [InlineData("2026-12-24T07:00:00.123456789Z", "2026-12-24T07:00:00.1234567Z")]
     [InlineData("2026-12-24T07:00:00-00:00", "2026-12-24T07:00:00Z")]
-    public void Reads_what_RFC_3339_allows_and_writes_it_in_UTC(string text, string written)
+    public void Parses_RFC_3339_timestamps_and_formats_them_in_UTC(string text, string written)
     {
         Assert.True(Instants.TryParse(text, out var at));
         Assert.Equal((TimeSpan.Zero, written), (at.Offset, Instants.ExactText(at)));
@@ -19,7 +19,7 @@ public sealed class InstantsSpec
     }
 
     [Fact]
-    public void Names_the_earliest_and_the_latest_of_those_that_there_are()
+    public void Finds_the_earliest_and_latest_instant_ignoring_nulls()
     {
         var (noon, later) = (DateTimeOffset.UnixEpoch.AddHours(12), DateTimeOffset.UnixEpoch.AddHours(13));
 
@@ -41,5 +41,5 @@ public sealed class InstantsSpec
     [InlineData("2026-12-24T07:00:00.Z")]
     [InlineData("0001-01-01T00:00:00+01:00")]
     [InlineData("9999-12-31T23:59:59-14:00")]
-    public void Refuses_what_names_no_instant(string? text) => Assert.False(Instants.TryParse(text, out _));
+    public void Rejects_an_invalid_timestamp(string? text) => Assert.False(Instants.TryParse(text, out _));
 }

@@ -47,7 +47,7 @@ public sealed class JobFieldsSpec
     }
 
     [Fact]
-    public void Every_secret_is_one_that_masking_reaches() => Assert.All(Fields(typeof(JobDefinition)), field => Assert.True(
+    public void Masking_covers_every_secret_field() => Assert.All(Fields(typeof(JobDefinition)), field => Assert.True(
         field.Traits?.Secrecy switch
         {
             Secrecy.Secret => !field.InList && (field.Type == typeof(string) || field.Type == typeof(ImmutableSortedDictionary<string, string>)),
@@ -69,7 +69,7 @@ public sealed class JobFieldsSpec
     }
 
     [Fact]
-    public void A_new_field_changes_the_fast_path_and_the_format_only_where_it_is_set()
+    public void A_new_field_affects_the_fast_path_and_format_only_when_set()
     {
         var (unset, set) = (Frequent with { Work = new NewWork() }, Frequent with { Work = new NewWork { IsNew = true } });
 
@@ -80,7 +80,7 @@ public sealed class JobFieldsSpec
     }
 
     [Fact]
-    public void Jobs_that_need_the_rules_stay_off_the_fast_path()
+    public void Ephemeral_and_round_robin_jobs_stay_off_the_fast_path()
     {
         Assert.True(IsSteady(Frequent with { Priority = 5, Timeout = TimeSpan.FromMinutes(1), Work = new ShellWork { Command = "true" } }));
         Assert.False(IsSteady(Frequent with { Ephemeral = true }));
@@ -88,7 +88,7 @@ public sealed class JobFieldsSpec
     }
 
     [Fact]
-    public void An_edit_of_a_nested_field_rearms_as_that_field_is_declared()
+    public void Editing_a_nested_field_rearms_according_to_its_attribute()
     {
         var job = Frequent with { Work = new HttpWork { Url = "https://example.org" }, CopyOutput = [new OutputCopy(OutputPlace.Log)] };
 

@@ -12,14 +12,14 @@ public sealed class JobIdSpec
     [InlineData("gro\u0308ße", "; try 'große', which has no combining accents")]
     [InlineData("%%", "")]
     [InlineData("", "")]
-    public void Names_the_rule_and_what_is_near(string text, string near)
+    public void An_invalid_name_gets_the_naming_rule_and_a_suggestion(string text, string near)
     {
         Assert.False(JobId.TryOf(text, out _));
         Assert.Equal("1 to 128 lower-case letters, digits, '_' or '-'" + near, JobId.WhyNot(text));
     }
 
     [Fact]
-    public void Counts_the_letters_of_a_name_that_is_too_long()
+    public void Reports_the_length_of_a_name_that_is_too_long()
     {
         Assert.True(JobId.TryOf(new string('a', 128), out _));
         Assert.False(JobId.TryOf(new string('a', 129), out _));
