@@ -131,7 +131,7 @@ public sealed class BackfillsSpec
 
         var plan = BackfillPlan.Of(job, recorded, noon.AddSeconds(-180), noon.AddSeconds(660), noon.AddSeconds(630));
 
-        // -180 and -120 may have been trimmed; 240 to 600 should be recorded and are not; 660 is to come.
+        // Unknown: -180 and -120 may have been trimmed, and the records of 240 to 600 are missing. Pending: 660.
         Assert.Equal([-60, 0, 60], plan.Missing.Select(Story.Seconds));
         Assert.Equal((2, 9, 1), (plan.Executed, plan.Unknown, plan.Pending));
     }

@@ -8,7 +8,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>The story's clock starts at noon of Monday 2026-03-02.</summary>
+/// <summary>The test clock starts at noon on Monday 2026-03-02.</summary>
 public sealed class CalendarPlanningSpec
 {
     private static readonly CalendarId Name = CalendarId.Of("c");
@@ -88,7 +88,7 @@ public sealed class CalendarPlanningSpec
         Assert.Equal([true, false, false], story.Skips.Select(s => s.Reason.StartsWith("misfire", StringComparison.Ordinal)));
     }
 
-    // A machine that sleeps from Friday evening on still runs it: what a calendar excludes takes nobody's place.
+    // A machine that sleeps from Friday evening still runs it, because excluded due times do not supersede it.
     [Fact]
     public void An_attempt_that_nobody_could_start_is_wanted_until_the_next_that_runs()
     {

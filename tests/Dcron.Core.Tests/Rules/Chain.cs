@@ -8,7 +8,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>Jobs that run after each other, and a clock. What one has to say reaches the others at once. The clock starts where that of <see cref="Story"/> does.</summary>
+/// <summary>Simulates dependent jobs, with immediate delivery of upstream results. The clock starts at the same time as that of <see cref="Story"/>.</summary>
 internal sealed class Chain
 {
     private readonly Dictionary<JobId, JobState> jobs = [];
@@ -22,7 +22,7 @@ internal sealed class Chain
 
     public IEnumerable<JobState> Jobs => jobs.Values;
 
-    /// <summary>A chain of the usual kind: extract at each full minute, and each of the others after the one before it.</summary>
+    /// <summary>Creates extract, transform, load and report. Extract runs every minute, and each other job depends on the previous one.</summary>
     public static Chain OfFour()
     {
         var chain = new Chain();
@@ -63,7 +63,7 @@ internal sealed class Chain
         return this;
     }
 
-    /// <summary>What is open of the job ends.</summary>
+    /// <summary>Finishes all open executions of the job.</summary>
     public void Ends(string job, Outcome outcome = Outcome.Succeeded)
     {
         foreach (var open in jobs[JobId.Of(job)].Open) End(open, outcome);
@@ -76,7 +76,7 @@ internal sealed class Chain
         Spread();
     }
 
-    /// <summary>Every job asks whether what it waits for will yet come.</summary>
+    /// <summary>Makes every job check whether the upstream results that it awaits can still arrive.</summary>
     public void Inquire()
     {
         foreach (var job in jobs.Values.ToList())
@@ -96,7 +96,7 @@ internal sealed class Chain
 
     public ExecutionId Id(string job, double due, string suffix = "") => new(JobId.Of(job), Story.Noon.AddSeconds(due), suffix);
 
-    /// <summary>What became of a job's due time, in words: each plan and each skip with its reason.</summary>
+    /// <summary>Describes each decision for a due time: "runs" for a plan, or the reason for a skip.</summary>
     public IEnumerable<string> FatesOf(string job, double due, string suffix = "") => Events.Where(e => e.Job.Value == job).Select(e => e switch
     {
         JobEvent.ExecutionPlanned x when x.Execution == Id(job, due, suffix) => "runs",

@@ -7,7 +7,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>Jobs that run after each other in whatever way, of which some fail, are paused, deleted and run again.</summary>
+/// <summary>Random dependency graphs whose jobs fail, are paused, deleted and rerun.</summary>
 public sealed class ChainPropertiesSpec
 {
     [Fact]
@@ -28,7 +28,7 @@ public sealed class ChainPropertiesSpec
         }, iter: 1000);
     }
 
-    // Two that are due by themselves, one of them every other time, and followers of any that came before them.
+    // Two scheduled jobs, one at half the rate, and dependent jobs with any earlier jobs upstream.
     private static Chain Build((int Parents, AfterOn On, AfterJoin Join)[] followers)
     {
         var chain = new Chain();
@@ -68,14 +68,14 @@ public sealed class ChainPropertiesSpec
         return time;
     }
 
-    // A run that took the place of another stands for that.
+    // Maps a rerun to the execution that it replaced.
     private static ExecutionId Place(Chain chain, ExecutionId id) =>
         chain.Events.OfType<JobEvent.ExecutionPlanned>().FirstOrDefault(e => e.Execution == id)?.InPlaceOf is { } place ? id with { Suffix = place } : id;
 
     private static void Settle(Chain chain)
     {
         foreach (var job in chain.Jobs.Where(j => j.Pause is not null).Select(j => j.Name).ToList()) chain.Ask(new JobCommand.Resume(job));
-        // Each round carries a word one job further at least.
+        // Each round propagates results by at least one job.
         for (var i = 0; i < chain.Jobs.Count() || chain.Jobs.Any(j => !j.Open.IsEmpty); i++)
         {
             foreach (var open in chain.Jobs.SelectMany(j => j.Open).ToList()) chain.End(open, Outcome.Succeeded);
@@ -88,14 +88,13 @@ public sealed class ChainPropertiesSpec
     {
         foreach (var of in chain.Events.GroupBy(FateOf).Where(g => g.Key is not null))
         {
-            // A person may run a job for a due time as often as they like; what follows by itself runs once. Skipped it is once, and again only
-            // where it had been brought back.
+            // Manual reruns are unlimited, but a dependency triggers at most one run. A due time is skipped again only after a rerun has revived it.
             var fates = of.Select(e => e is JobEvent.JoinSkipped ? "skipped" : "runs").ToList();
             var revived = chain.Events.OfType<JobEvent.ParentEnded>().Count(e => e.Revives && e.Parent with { Job = e.Job } == of.Key);
             Assert.True(fates.Count <= 1 + revived && !fates.SkipLast(1).Contains("runs"), $"{of.Key}: {string.Join(", ", fates)}, revived {revived} times");
         }
 
-        // Whatever a parent has said of a due time, the job has had a fate for.
+        // Every upstream result must have led to a run or a skip.
         foreach (var told in chain.Events.OfType<JobEvent.ParentEnded>())
         {
             var id = told.Parent with { Job = told.Job };

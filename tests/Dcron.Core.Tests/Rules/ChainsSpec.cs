@@ -6,7 +6,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>What becomes of a due time all the way down a chain.</summary>
+/// <summary>How the outcome of a due time propagates down a dependency chain.</summary>
 public sealed class ChainsSpec
 {
     [Fact]
@@ -22,7 +22,7 @@ public sealed class ChainsSpec
         Assert.Equal((chain.Id("report", 60), Outcome.Skipped), (chain.Find("report").Last[0].Execution, Assert.Single(chain.Find("report").Recent)));
     }
 
-    // The table of the manual.
+    // These cases match the table in the manual.
     [Theory]
     [InlineData(Outcome.Succeeded, "success done")]
     [InlineData(Outcome.Failed, "failure done")]
@@ -78,7 +78,7 @@ public sealed class ChainsSpec
         }
     }
 
-    // The latest due time is caught up; the others are left behind.
+    // The latest due time is caught up, and the earlier ones are skipped.
     [Fact]
     public void What_an_outage_kept_from_running_is_an_execution_of_each_job_that_comes_after()
     {
@@ -178,7 +178,7 @@ public sealed class ChainsSpec
         Assert.Equal(["runs", "runs"], chain.FatesOf("one", 60).Concat(chain.FatesOf("two", 60)));
     }
 
-    // A parent that is paused for good says at its resume what it skipped meanwhile.
+    // An indefinitely paused upstream job reports its skips when it is resumed.
     [Fact]
     public void What_a_silent_parent_says_later_begins_nothing_anew()
     {

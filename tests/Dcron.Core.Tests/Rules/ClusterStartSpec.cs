@@ -17,7 +17,7 @@ public sealed class ClusterStartSpec
         Assert.Empty(JobDecisions.ClusterStarted(Story.Of("@every 1s").Job, new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes), TimeSpan.Zero).Events);
     }
 
-    // The power failed while it ran: that it runs no more is known only after a while.
+    // After a power failure, it takes a while to learn that the previous run was lost.
     [Fact]
     public void A_reboot_job_that_forbids_overlap_waits_until_it_is_known_that_the_last_one_has_ended()
     {

@@ -202,7 +202,7 @@ public sealed class CooldownSpec
         Assert.Equal([true, true], skips.Select(end => end.Cause!.Expected));
     }
 
-    /// <summary>The run due at 60 s has succeeded at 70 s.</summary>
+    /// <summary>Creates a scenario in which the run due at 60 s succeeded at 70 s.</summary>
     private static Story Ran(JobDefinition job)
     {
         var story = Through(Story.Of(job), 70);
@@ -210,7 +210,7 @@ public sealed class CooldownSpec
         return story;
     }
 
-    /// <summary>Plans every second, as a scheduler without an outage may.</summary>
+    /// <summary>Plans once per second, like a scheduler without an outage.</summary>
     private static Story Through(Story story, double end)
     {
         for (var second = Math.Floor(Story.Seconds(story.Now)) + 1; second < end; second++) story.At(second).Plan();

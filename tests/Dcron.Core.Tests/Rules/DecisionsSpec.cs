@@ -81,7 +81,7 @@ public sealed class DecisionsSpec
         story.At(3.5).Refuses(story.First(3));
         story.DisarmsAll();
 
-        // 1 and 2 were disarmed elsewhere, and are the new definition's.
+        // 1 and 2 were disarmed on other nodes, so they are planned with the new definition.
         Assert.Equal(Enumerable.Range(1, 18).Select(i => (double)i), story.OpenDues);
         Assert.Single(story.Planned, p => p.Execution.Due == Story.Noon.AddSeconds(3));
     }
@@ -133,7 +133,7 @@ public sealed class DecisionsSpec
 
         Assert.Empty(story.OpenDues);
         Assert.Equal([20.0], story.At(5).Plan().OpenDues);
-        // 1 to 3 were withdrawn by the first edit and went by before they were answered.
+        // The first edit revoked 1 to 3, and their due times passed before the executor confirmed it.
         Assert.Equal([1.0, 2, 3], story.Ends.Select(e => Story.Seconds(e.Execution.Due)));
         Assert.All(story.Ends, e => Assert.Equal(Outcome.Cancelled, e.Outcome));
     }

@@ -29,7 +29,7 @@ public sealed class ExpectedVersionSpec
         Assert.IsType<JobReply.Accepted>(story.Ask(new JobCommand.Delete(story.Job.Name) { Expected = JobVersion.Of(story.Job) }));
     }
 
-    // A client whose answer was lost asks again, and is not told off for its own change; but nothing is created that is there.
+    // A client that retries after a lost reply gets no conflict with its own change. Creating an existing job still conflicts.
     [Fact]
     public void A_change_that_has_been_made_already_is_accepted_whatever_it_expects()
     {
