@@ -51,7 +51,7 @@ public sealed class StoredReasonSpec
     [InlineData(
         "after: 'a' would run after itself: a -> b -> a; take one of these out of the other's `after`",
         "after: 'a' would run after itself: a -> b -> a; remove one of these dependencies to break the cycle")]
-    public void Rewords_for_display(string stored, string shown) => Assert.Equal(shown, StoredReason.Display(stored));
+    public void Rewords_stored_reasons_for_display(string stored, string shown) => Assert.Equal(shown, StoredReason.Display(stored));
 
     [Theory]
     [InlineData(null)]
@@ -109,7 +109,7 @@ public sealed class StoredReasonSpec
     [InlineData("not started: the program 'x' does not exist on node n1", "")]
     [InlineData("the node stopped before it had ended", "cut-off")]
     [InlineData("killed by ada: overlap: misfire: after: 'a'", "")]
-    public void Classifies(string reason, string expected)
+    public void Classifies_stored_reasons(string reason, string expected)
     {
         (string Name, Func<string, bool> Applies)[] classes =
         [
@@ -134,7 +134,7 @@ public sealed class StoredReasonSpec
     [InlineData("node a has no record of this due time; it may have run", MissReason.NoRecord, false)]
     [InlineData("overlap: 100 executions of the job are open, and no more may wait", MissReason.QueueFull, false)]
     [InlineData("a reason of a later release", MissReason.Unclassified, false)]
-    public void Only_a_skip_that_a_user_intended_raises_no_alert(string reason, MissReason expected, bool isIntended)
+    public void Only_intentional_skips_raise_no_alert(string reason, MissReason expected, bool isIntended)
     {
         var skip = new LastOutcome(ExecutionId.Scheduled(JobId.Of("j"), DateTimeOffset.UnixEpoch), Outcome.Skipped, reason, DateTimeOffset.UnixEpoch);
 
@@ -148,7 +148,7 @@ public sealed class StoredReasonSpec
     public void Finds_the_upstream_job(string reason, string? job) => Assert.Equal(job, StoredReason.UpstreamJob(reason)?.Value);
 
     [Fact]
-    public void Producers_keep_the_stored_texts()
+    public void Stored_reason_texts_stay_unchanged()
     {
         var misfire = Misfires.Reason(MisfirePolicy.Default, Planning.Unavailable);
 
@@ -169,7 +169,7 @@ public sealed class StoredReasonSpec
         StoredReason.Display(NotAllowed.Reason("n1", $"kafka work needs the connectors; {ConnectorTag.Remedy}")));
 
     [Fact]
-    public void Rewords_what_the_runaway_guard_records()
+    public void Rewords_the_pause_reason_of_runaway_protection()
     {
         var story = new Story { Runaway = new RunawayLimits(1, 10) };
         story.Put(Story.Definition("@manually"));

@@ -11,7 +11,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class BackfillsSpec
 {
     [Fact]
-    public void Runs_each_due_time_under_its_own_name_as_many_at_once_as_asked()
+    public void Runs_each_due_time_as_its_own_execution_within_the_parallel_limit()
     {
         var story = Story.Of("@every 60s").At(600).Plan();
         var before = story.Planned.Count();
@@ -31,7 +31,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Waits_its_turn_where_the_job_forbids_overlap()
+    public void Runs_sequentially_if_the_job_forbids_overlap()
     {
         var story = Story.Of(Story.Definition("@manually") with { Overlap = OverlapPolicy.Skip }).At(600);
         Fill(story, 5, -120, -60);
@@ -44,7 +44,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Begins_nothing_more_once_cancelled_and_ends_with_what_runs()
+    public void A_cancelled_backfill_starts_nothing_new_and_lets_running_executions_finish()
     {
         var story = Story.Of("@manually").At(600);
         Fill(story, 1, -180, -120, -60);
@@ -59,7 +59,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Stands_still_during_a_pause()
+    public void Starts_nothing_while_the_job_is_paused()
     {
         var story = Story.Of("@manually").At(600);
         Fill(story, 1, -120, -60);
@@ -90,7 +90,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Is_the_same_when_asked_twice_and_refuses_another_beside_it()
+    public void Is_idempotent_and_rejects_a_second_concurrent_backfill()
     {
         var story = Story.Of("@manually").At(600);
         Fill(story, 1, -120, -60);
@@ -100,7 +100,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Refuses_what_is_not_missing_and_a_definition_that_changed()
+    public void Rejects_future_due_times_and_a_changed_definition()
     {
         var story = Story.Of("@every 60s").At(600).Plan();
 
@@ -109,7 +109,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Keeps_an_ephemeral_job_until_it_is_done()
+    public void Keeps_an_ephemeral_job_until_its_backfill_finishes()
     {
         var story = Story.Of(Story.Definition("@manually") with { Ephemeral = true }).At(600);
         Fill(story, 1, -120, -60);
@@ -122,7 +122,7 @@ public sealed class BackfillsSpec
     }
 
     [Fact]
-    public void Takes_what_was_skipped_and_what_was_before_the_job_and_leaves_what_may_have_run()
+    public void Includes_skipped_and_pre_creation_due_times_but_not_unknown_ones()
     {
         var noon = Story.Noon;
         var job = new JobView(Story.Definition("@every 60s"), 4, noon, noon, null, noon.AddSeconds(600), [], [new ExecutionView(Id(180), Trigger.Schedule, 4, [])], []);

@@ -20,7 +20,7 @@ public sealed class CalendarPlanningSpec
     private static readonly CalendarDefinition AMinute = new() { Name = Name, Windows = [new CalendarWindow(ScheduleParser.Parse("@at 2026-03-02T12:01:00Z", null, JobId.Of("c")), TimeSpan.FromMinutes(1))] };
 
     [Fact]
-    public void Skips_what_a_calendar_excludes_when_it_is_due_and_says_why()
+    public void Skips_an_excluded_due_time_and_records_the_reason()
     {
         var story = new Story().Know(AMinute);
         story.Put(Named("@every 20s"));
@@ -32,7 +32,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Settles_every_due_time_once_however_long_a_window_is() => Gen.Select(Gen.Int[1, 7], Gen.Int[1, 29]).Seeded().Sample((every, seconds) =>
+    public void Plans_or_skips_each_due_time_once_for_any_window_length() => Gen.Select(Gen.Int[1, 7], Gen.Int[1, 29]).Seeded().Sample((every, seconds) =>
     {
         var window = new CalendarWindow(ScheduleParser.Parse("@every 30s", null, JobId.Of("c")), TimeSpan.FromSeconds(seconds));
         var story = new Story { ArmAhead = TimeSpan.Zero }.Know(new CalendarDefinition { Name = Name, Windows = [window] });
@@ -54,7 +54,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Is_due_once_where_a_moved_due_time_meets_another()
+    public void A_moved_due_time_merges_with_one_at_the_same_time()
     {
         var story = new Story { Now = Friday }.Know(Weekends);
         story.Put(Named("0 9 * * *") with { OnExcluded = OnExcluded.Next });
@@ -64,7 +64,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Never_catches_up_what_a_calendar_excludes()
+    public void Never_catches_up_excluded_due_times()
     {
         var story = new Story { Now = Friday }.Know(Weekends);
         story.Put(Named("0 * * * *") with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(30)) });
@@ -90,7 +90,7 @@ public sealed class CalendarPlanningSpec
 
     // A machine that sleeps from Friday evening still runs it, because excluded due times do not supersede it.
     [Fact]
-    public void An_attempt_that_nobody_could_start_is_wanted_until_the_next_that_runs()
+    public void An_unstarted_attempt_stays_valid_until_the_next_non_excluded_due_time()
     {
         var story = new Story { Now = Friday }.Know(Weekends);
         story.Put(Named("0 18 * * *") with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromDays(5)) });
@@ -99,7 +99,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Runs_nothing_again_for_a_due_time_that_a_calendar_excludes_since()
+    public void Does_not_rerun_a_lost_attempt_whose_due_time_became_excluded()
     {
         var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] }.Know(AMinute with { Windows = [] });
         story.Put(Named("0 12 * * *") with { Schedule = ScheduleParser.Parse("@at 2026-03-02T12:01:30Z", null, JobId.Of("j")), OnLost = OnLost.Rerun });
@@ -113,7 +113,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void A_change_during_a_pause_takes_nothing_from_what_the_misfire_policy_runs_after_it()
+    public void A_calendar_change_during_a_pause_does_not_prevent_catch_up()
     {
         var story = new Story().Know(new CalendarDefinition { Name = Name });
         story.Put(Named("0 13 * * *") with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromHours(8)) });
@@ -126,7 +126,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Refuses_a_calendar_that_does_not_exist_by_name()
+    public void Rejects_an_unknown_calendar_and_names_it()
     {
         var story = new Story();
 
@@ -137,7 +137,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Takes_back_what_a_changed_calendar_excludes_and_records_it()
+    public void Revokes_newly_excluded_attempts_and_records_the_skip()
     {
         var story = new Story().Know(new CalendarDefinition { Name = Name });
         story.Put(Named("@every 5s"));
@@ -155,7 +155,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Settles_nothing_that_is_excluded_ahead_of_its_time_and_plans_it_when_the_calendar_lets_go()
+    public void Plans_a_future_due_time_when_its_exclusion_is_removed()
     {
         var story = new Story().Know(AMinute);
         story.At(45).Put(Named("@every 20s"));
@@ -169,7 +169,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Leaves_a_job_alone_whose_calendars_say_the_same()
+    public void Ignores_calendar_changes_that_do_not_affect_the_job()
     {
         var story = new Story().Know(AMinute);
         story.Put(Named("@every 5s"));
@@ -182,7 +182,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Takes_a_label_that_puts_the_job_under_a_blackout_for_a_change()
+    public void Adding_a_label_that_matches_a_blackout_revokes_armed_attempts()
     {
         var freeze = AMinute with { Blackout = new Blackout(Story.Definition("@daily").Labels.Add("team", "billing")) };
         var story = new Story().Know(freeze);
@@ -200,7 +200,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Leaves_what_is_due_by_now_to_the_calendars_as_they_were()
+    public void A_calendar_change_does_not_apply_to_past_due_times()
     {
         var story = new Story().Know(new CalendarDefinition { Name = Name });
         story.Nodes.Clear();
@@ -214,7 +214,7 @@ public sealed class CalendarPlanningSpec
     }
 
     [Fact]
-    public void Runs_after_another_job_only_for_due_times_that_are_not_excluded()
+    public void A_dependent_job_runs_only_for_non_excluded_due_times()
     {
         var story = new Story().Know(AMinute);
         story.Put(Story.After(AfterOn.Success, AfterJoin.All, "a") with { Calendars = [Name] });

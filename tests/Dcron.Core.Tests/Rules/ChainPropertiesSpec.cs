@@ -11,7 +11,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class ChainPropertiesSpec
 {
     [Fact]
-    public void Every_due_time_has_one_fate_in_every_job_nothing_waits_for_ever_and_nothing_runs_twice()
+    public void Every_due_time_is_resolved_and_no_dependent_job_runs_twice()
     {
         var follower = Gen.Select(Gen.Int[1, 1000], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>());
         var step = Gen.Select(Gen.Int[0, 13], Gen.Int[0, 1000], Gen.Int[1, 6]);

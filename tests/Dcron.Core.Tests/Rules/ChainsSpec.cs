@@ -10,7 +10,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class ChainsSpec
 {
     [Fact]
-    public void What_comes_after_a_failure_is_skipped_at_any_depth_and_names_what_began_it()
+    public void A_failure_skips_all_downstream_jobs_and_names_the_root_cause()
     {
         var chain = Chain.OfFour().At(60);
         chain.Ends("extract");
@@ -29,7 +29,7 @@ public sealed class ChainsSpec
     [InlineData(Outcome.TimedOut, "failure done")]
     [InlineData(Outcome.Lost, "failure done")]
     [InlineData(Outcome.Cancelled, "done")]
-    public void What_runs_after_a_parent_that_ran(Outcome outcome, string runs)
+    public void The_upstream_outcome_decides_which_dependency_conditions_are_met(Outcome outcome, string runs)
     {
         var chain = WithFollowersOf("load", Chain.OfFour()).At(60);
         chain.Ends("extract");
@@ -41,7 +41,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void After_a_parent_that_was_skipped_in_the_middle_of_a_chain_only_what_asks_for_done_runs()
+    public void An_upstream_skip_caused_by_a_failure_satisfies_only_the_done_condition()
     {
         var chain = WithFollowersOf("load", Chain.OfFour()).At(60);
 
@@ -52,7 +52,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void After_a_chain_that_did_not_begin_nothing_runs_and_nothing_is_amiss()
+    public void A_paused_root_job_causes_no_downstream_runs_or_recorded_skips()
     {
         var chain = WithFollowersOf("load", Chain.OfFour()).At(30);
         chain.Ask(new JobCommand.Pause(JobId.Of("extract"), ""));
@@ -64,7 +64,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void Where_the_first_job_finds_no_node_all_that_comes_after_it_is_skipped_and_says_so()
+    public void Skips_downstream_jobs_with_the_reason_when_the_root_has_no_node()
     {
         var chain = Chain.OfFour();
         chain.Nodes.Clear();
@@ -80,7 +80,7 @@ public sealed class ChainsSpec
 
     // The latest due time is caught up, and the earlier ones are skipped.
     [Fact]
-    public void What_an_outage_kept_from_running_is_an_execution_of_each_job_that_comes_after()
+    public void A_due_time_missed_in_an_outage_is_recorded_for_downstream_jobs()
     {
         var chain = Chain.OfFour().At(200);
 
@@ -89,7 +89,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void What_an_earlier_release_skipped_is_replayed_as_it_was()
+    public void A_skip_event_from_an_older_release_replays_as_an_expected_skip()
     {
         var chain = Chain.OfFour();
         var skipped = new JobEvent.DueTimesSkipped(JobId.Of("extract"), chain.Now, chain.Now, Story.Noon.AddSeconds(60), "no node")
@@ -104,7 +104,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void Where_there_was_nothing_to_do_no_execution_is_skipped()
+    public void An_unneeded_failure_handler_records_no_skipped_execution()
     {
         var chain = Chain.OfFour();
         chain.PutAfter("alert", AfterOn.Failure, AfterJoin.All, "extract");
@@ -117,7 +117,7 @@ public sealed class ChainsSpec
     [Theory]
     [InlineData(AfterJoin.All, 1)]
     [InlineData(AfterJoin.Any, 0)]
-    public void Of_several_parents_any_waits_for_the_last_hope(AfterJoin join, int skippedAtOnce)
+    public void Join_any_skips_only_after_every_upstream_job_has_failed(AfterJoin join, int skippedAtOnce)
     {
         var chain = Chain.OfFour();
         chain.PutAfter("stock", AfterOn.Success, join, "load", "extract", "slow");
@@ -137,7 +137,7 @@ public sealed class ChainsSpec
     [InlineData("paused", "'paused' is paused")]
     [InlineData("deleted", "there is no job 'deleted'")]
     [InlineData("after-daily", "'daily' is not due then")]
-    public void Does_not_wait_for_a_parent_that_has_nothing_to_say(string parent, string why)
+    public void Does_not_wait_for_an_upstream_job_that_will_never_report(string parent, string why)
     {
         var chain = Chain.OfFour();
         chain.Put("daily", "@daily");
@@ -157,7 +157,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void Waits_for_a_parent_whose_own_parents_still_run_or_that_is_to_catch_up()
+    public void Waits_for_an_upstream_job_that_is_pending_or_will_catch_up()
     {
         var chain = Chain.OfFour();
         chain.Put("slow", "@every 60s");
@@ -180,7 +180,7 @@ public sealed class ChainsSpec
 
     // An indefinitely paused upstream job reports its skips when it is resumed.
     [Fact]
-    public void What_a_silent_parent_says_later_begins_nothing_anew()
+    public void A_late_upstream_skip_does_not_trigger_a_second_decision()
     {
         var chain = Chain.OfFour();
         chain.Put("slow", "@every 60s");
@@ -197,7 +197,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void A_run_by_hand_in_the_middle_does_not_keep_those_waiting_that_need_more_than_it()
+    public void A_manual_run_mid_chain_skips_jobs_that_need_other_upstream_results()
     {
         var chain = WithStock().At(60);
         chain.Ends("extract");
@@ -211,7 +211,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void A_run_in_place_of_a_failed_one_brings_back_all_that_hung_on_it()
+    public void Rerunning_a_failed_execution_runs_its_skipped_downstream_jobs()
     {
         var chain = WithStock().At(60);
         chain.Ends("extract");
@@ -226,7 +226,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void What_has_run_for_a_due_time_does_not_run_for_it_again()
+    public void An_upstream_rerun_does_not_repeat_completed_downstream_runs()
     {
         var chain = WithStock().At(60);
         foreach (var job in (string[])["extract", "transform", "load", "stock", "report"]) chain.Ends(job);
@@ -241,7 +241,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void A_second_failure_changes_nothing_and_a_third_run_goes_on()
+    public void A_failed_rerun_changes_nothing_and_a_successful_one_continues_the_chain()
     {
         var chain = Chain.OfFour().At(60);
         chain.Ends("extract");
@@ -257,7 +257,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void A_follower_can_be_run_for_a_due_time_that_it_was_skipped_for_and_is_not_run_again_by_its_parent()
+    public void A_manually_rerun_dependent_job_is_not_triggered_again_by_its_upstream()
     {
         var chain = Chain.OfFour().At(60);
         chain.Ends("extract");
@@ -274,7 +274,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void Refuses_to_take_the_place_of_what_is_open_is_due_later_or_belongs_to_another_job()
+    public void Rejects_a_rerun_of_an_open_future_or_other_jobs_execution()
     {
         var chain = Chain.OfFour().At(60);
 

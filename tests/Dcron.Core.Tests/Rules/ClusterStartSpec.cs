@@ -19,7 +19,7 @@ public sealed class ClusterStartSpec
 
     // After a power failure, it takes a while to learn that the previous run was lost.
     [Fact]
-    public void A_reboot_job_that_forbids_overlap_waits_until_it_is_known_that_the_last_one_has_ended()
+    public void A_non_overlapping_reboot_job_waits_for_the_previous_runs_result()
     {
         var story = Story.Of(Story.Definition("@reboot") with { Overlap = OverlapPolicy.Skip });
         story.Run("m1");

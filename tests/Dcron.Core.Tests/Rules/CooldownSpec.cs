@@ -20,7 +20,7 @@ public sealed class CooldownSpec
     [InlineData(Outcome.TimedOut, 70, 420)]
     [InlineData(Outcome.Cancelled, 70, 420)]
     [InlineData(Outcome.Lost, 70, 420)]
-    public void Runs_the_first_due_time_after_the_cooldown_and_skips_those_before_it_once(Outcome outcome, double end, double next)
+    public void Skips_due_times_during_the_cooldown_and_runs_the_next(Outcome outcome, double end, double next)
     {
         var story = Through(Story.Of(Cooling), end);
 
@@ -33,7 +33,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Keeps_the_stored_reasons()
+    public void Stored_cooldown_reasons_stay_unchanged()
     {
         var story = Through(Story.Of(Cooling), 130.5);
 
@@ -168,7 +168,7 @@ public sealed class CooldownSpec
     [InlineData(300, 60, 180)]
     [InlineData(300, 0, 120)]
     [InlineData(0, 300, 420)]
-    public void Applies_an_edit_to_the_run_before_it(int before, int after, double next)
+    public void An_edited_cooldown_counts_from_the_previous_run(int before, int after, double next)
     {
         var story = Through(Ran(Cooling with { Cooldown = TimeSpan.FromSeconds(before) }), 110);
 
@@ -180,7 +180,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Does_not_pass_to_a_new_job_of_the_same_name()
+    public void A_recreated_job_does_not_inherit_the_cooldown()
     {
         var story = Ran(Cooling);
 
@@ -191,7 +191,7 @@ public sealed class CooldownSpec
     }
 
     [Fact]
-    public void Tells_dependent_jobs_that_its_skips_are_expected()
+    public void Reports_cooldown_skips_to_dependent_jobs_as_expected()
     {
         var story = new Story { Followers = [JobId.Of("next")] };
         story.Put(Cooling);

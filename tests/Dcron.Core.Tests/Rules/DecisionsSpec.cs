@@ -22,7 +22,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_of_what_no_launch_sees_disarms_nothing()
+    public void An_edit_that_does_not_affect_launches_revokes_nothing()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Put(EveryTen with { Description = "new", Retry = RetryPolicy.None with { Attempts = 3 } });
@@ -33,7 +33,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_revokes_what_has_not_started_and_plans_it_again_once_it_is_answered()
+    public void An_edit_revokes_unstarted_attempts_and_replans_them_after_confirmation()
     {
         var story = Story.Of(EveryTen);
         story.At(5.5).Put(OtherWork);
@@ -48,7 +48,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_of_the_schedule_leaves_no_trace_of_due_times_that_are_none_any_more()
+    public void A_schedule_edit_drops_obsolete_due_times_without_recording_them()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Put(Story.Definition("*/7 * * * * *"));
@@ -60,7 +60,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_does_not_start_again_what_the_revocation_found_started()
+    public void An_edit_does_not_replan_an_attempt_that_started_before_revocation()
     {
         var story = Story.Of(EveryTen);
         story.At(9.5).Put(OtherWork);
@@ -74,7 +74,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void What_one_node_started_late_takes_no_due_time_before_it_along()
+    public void A_started_attempt_does_not_prevent_replanning_earlier_revoked_due_times()
     {
         var story = Story.Of("@every 1s");
         story.At(0.5).Put(Story.Definition("@every 1s") with { Work = new NoopWork() });
@@ -87,7 +87,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_places_what_was_due_before_it_anew_with_the_new_definition()
+    public void An_edit_rearms_an_overdue_attempt_with_the_new_definition()
     {
         var story = Story.Of(EveryTen);
         story.At(10.5).Put(OtherWork);
@@ -99,7 +99,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_leaves_alone_what_runs()
+    public void An_edit_does_not_revoke_a_running_attempt()
     {
         var story = Story.Of(EveryTen);
         story.At(10.1).Starts(story.First(10));
@@ -109,7 +109,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_on_an_executor_whose_clock_is_ahead_does_not_plan_twice_what_runs()
+    public void An_edit_does_not_replan_an_attempt_started_early_by_clock_skew()
     {
         var story = Story.Of(EveryTen);
         story.At(9.6).Starts(story.First(10));
@@ -124,7 +124,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void Two_edits_in_a_row_launch_neither_of_the_first_definitions()
+    public void Two_consecutive_edits_launch_only_the_last_definition()
     {
         var story = Story.Of("@every 1s");
         story.At(0.5).Put(Story.Definition("@every 30s"));
@@ -139,7 +139,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_pause_stops_what_has_not_started_and_a_resume_goes_on()
+    public void A_pause_revokes_unstarted_attempts_and_a_resume_continues_planning()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Pause();
@@ -157,7 +157,7 @@ public sealed class DecisionsSpec
     [InlineData(CatchUp.Skip, new[] { 40.0 })]
     [InlineData(CatchUp.Latest, new[] { 30.0, 40.0 })]
     [InlineData(CatchUp.All, new[] { 10.0, 20.0, 30.0, 40.0 })]
-    public void What_became_due_during_a_pause_is_for_the_policy_alone_however_short_the_pause(CatchUp policy, double[] dues)
+    public void The_misfire_policy_applies_even_after_a_short_pause(CatchUp policy, double[] dues)
     {
         var story = Story.Of(EveryTen with { Misfire = new MisfirePolicy(policy, TimeSpan.FromHours(1)) });
         story.At(5).Pause();
@@ -169,7 +169,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_pause_ends_as_cancelled_what_was_due_before_it_and_not_started()
+    public void A_pause_cancels_an_overdue_attempt_that_has_not_started()
     {
         var story = Story.Of(EveryTen);
         story.At(10.5).Pause();
@@ -179,7 +179,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_edit_during_a_pause_settles_what_the_pause_held_back()
+    public void An_edit_during_a_pause_skips_the_due_times_missed_so_far()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Pause();
@@ -207,7 +207,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_deletion_arms_nothing_that_waited_for_a_node()
+    public void A_deletion_does_not_arm_attempts_waiting_for_a_node()
     {
         var story = Story.Of(EveryTen);
         story.At(8).Leaves("a");
@@ -220,7 +220,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_job_created_again_plans_its_own_due_times_and_none_of_the_deleted_ones()
+    public void A_recreated_job_does_not_retry_executions_of_the_deleted_job()
     {
         var story = Story.Of(EveryTen with { Retry = RetryPolicy.None with { Attempts = 3 } });
         story.At(10.1).Starts(story.First(10));
@@ -235,7 +235,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_job_created_again_at_once_does_not_plan_what_the_deleted_one_may_have_started()
+    public void A_recreated_job_does_not_replan_attempts_that_may_have_started()
     {
         var story = Story.Of(EveryTen);
         story.At(9.2).Delete();
@@ -250,7 +250,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void A_run_asked_for_twice_is_one_run()
+    public void A_repeated_run_request_is_idempotent()
     {
         var story = Story.Of("@manually");
         var first = story.Run("m1");
@@ -280,7 +280,7 @@ public sealed class DecisionsSpec
     }
 
     [Fact]
-    public void An_execution_of_a_job_that_was_deleted_does_not_end_the_ephemeral_job_of_its_name()
+    public void A_deleted_jobs_result_does_not_delete_its_ephemeral_successor()
     {
         var story = Story.Of("@manually");
         story.Run("m1");

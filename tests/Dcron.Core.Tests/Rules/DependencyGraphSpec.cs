@@ -9,7 +9,7 @@ public sealed class DependencyGraphSpec
     private readonly DependencyGraph graph = new();
 
     [Fact]
-    public void Knows_the_followers_of_each_job_by_name()
+    public void Tracks_the_dependents_of_each_job()
     {
         Save("c", "a", "b");
         Save("b", "a");
@@ -21,7 +21,7 @@ public sealed class DependencyGraphSpec
     }
 
     [Fact]
-    public void Names_the_circle_that_a_save_would_make()
+    public void Finds_the_cycle_that_a_save_would_create()
     {
         Save("b", "a");
         Save("c", "x", "b");
@@ -32,7 +32,7 @@ public sealed class DependencyGraphSpec
     }
 
     [Fact]
-    public void Counts_what_is_about_to_be_saved()
+    public void Includes_reserved_dependencies_that_are_not_yet_saved()
     {
         var reservation = graph.Reserve(JobId.Of("b"), Ids("a"));
 
@@ -43,7 +43,7 @@ public sealed class DependencyGraphSpec
     }
 
     [Fact]
-    public void Keeps_both_the_old_parents_and_the_new_until_the_save_is_known()
+    public void Keeps_old_and_new_upstream_jobs_until_the_save_completes()
     {
         Save("b", "a");
         var first = graph.Reserve(JobId.Of("b"), Ids("x"));
@@ -58,7 +58,7 @@ public sealed class DependencyGraphSpec
     }
 
     [Fact]
-    public void Takes_what_a_partition_has_saved_for_all_of_its_jobs_and_leaves_the_others()
+    public void Replaces_the_dependencies_of_one_partitions_jobs_only()
     {
         Save("b1", "a");
         Save("b2", "a");

@@ -35,7 +35,7 @@ public sealed class ExitCodesSpec
     }
 
     [Fact]
-    public void Judges_each_node_separately()
+    public void Evaluates_each_nodes_exit_code_separately()
     {
         var story = Story.OnThreeNodes(Job with { Target = Target.AnyOneNode with { Nodes = null } }).At(60).Plan();
 
@@ -49,7 +49,7 @@ public sealed class ExitCodesSpec
     }
 
     [Fact]
-    public void Only_the_success_codes_travel_with_an_armed_attempt()
+    public void Only_the_success_exit_codes_affect_an_armed_attempt()
     {
         Assert.True(Job.LaunchesLike(Job with { Work = Work with { NoRetryExitCodes = [] } }));
         Assert.False(Job.LaunchesLike(Job with { Work = Work with { SuccessExitCodes = [] } }));
@@ -82,7 +82,7 @@ public sealed class ExitCodesSpec
     [InlineData("successExitCodes", "24")]
     [InlineData("successExitCodes", "[0, 1, 3010]")]
     [InlineData("noRetryExitCodes", "[65535]")]
-    public void A_list_needs_format_3(string field, string codes)
+    public void An_exit_code_list_needs_format_3(string field, string codes)
     {
         Assert.True(JobDocument.TryRead(Document($$"""{"kind":"shell","command":"x","{{field}}":{{codes}}}"""), null, out var job, out _));
 
@@ -99,7 +99,7 @@ public sealed class ExitCodesSpec
     [InlineData("""{"kind":"shell","command":"x","successExitCodes":[1,2],"noRetryExitCodes":2}""", "work.noRetryExitCodes", "shares 2 with")]
     [InlineData("""{"kind":"http","url":"http://localhost/","noRetryExitCodes":[404]}""", "work.noRetryExitCodes", "not a known field")]
     [InlineData("""{"kind":"noop","successExitCodes":[1]}""", "work.successExitCodes", "not a known field")]
-    public void Refuses(string work, string field, string message)
+    public void Rejects_invalid_exit_code_lists(string work, string field, string message)
     {
         Assert.False(JobDocument.TryRead(Document(work), null, out _, out var problems));
 

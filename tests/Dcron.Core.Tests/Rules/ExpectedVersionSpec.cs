@@ -10,7 +10,7 @@ public sealed class ExpectedVersionSpec
     private static readonly JobDefinition OtherWork = EveryTen with { Work = new ShellWork { Command = "other" } };
 
     [Fact]
-    public void A_change_that_expects_another_version_changes_nothing_and_is_told_the_present_one()
+    public void A_version_conflict_changes_nothing_and_returns_the_current_version()
     {
         var story = Story.Of(EveryTen);
         story.At(1).Put(OtherWork);
@@ -31,7 +31,7 @@ public sealed class ExpectedVersionSpec
 
     // A client that retries after a lost reply gets no conflict with its own change. Creating an existing job still conflicts.
     [Fact]
-    public void A_change_that_has_been_made_already_is_accepted_whatever_it_expects()
+    public void An_already_applied_change_is_accepted_despite_a_stale_version()
     {
         var story = Story.Of(EveryTen);
         var first = JobVersion.Of(story.Job);
@@ -42,7 +42,7 @@ public sealed class ExpectedVersionSpec
     }
 
     [Fact]
-    public void A_change_to_a_job_that_is_gone_is_told_so()
+    public void A_conditional_change_to_a_deleted_job_reports_it_as_absent()
     {
         var story = Story.Of(EveryTen);
         var first = JobVersion.Of(story.Job);

@@ -28,7 +28,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void The_pause_is_in_the_decision_of_the_last_retry_and_says_why()
+    public void The_last_failed_retry_pauses_the_job_atomically_with_a_reason()
     {
         var story = Story.Of(Guarded(1) with { Retry = RetryPolicy.None with { Attempts = 2 } });
         Next(story, Failed);
@@ -47,7 +47,7 @@ public sealed class FailureGuardSpec
     [InlineData(OverlapPolicy.Skip)]
     [InlineData(OverlapPolicy.Queue)]
     [InlineData(OverlapPolicy.Replace)]
-    public void No_executor_holds_an_attempt_that_could_start_after_the_last_failure(OverlapPolicy overlap)
+    public void Arms_no_attempt_that_could_start_after_the_limit_is_reached(OverlapPolicy overlap)
     {
         var story = Story.Of(Guarded(1) with { Overlap = overlap });
         Assert.Empty(story.Job.Open);
@@ -61,7 +61,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void As_many_overlap_as_failures_remain_and_the_others_wait_with_a_reason()
+    public void Limits_overlapping_runs_to_the_number_of_remaining_failures()
     {
         var story = Story.Of(Guarded(2));
         foreach (var second in new[] { 10, 20, 30, 40 }) story.At(second).Plan();
@@ -77,7 +77,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void Resuming_starts_the_count_anew_even_after_an_operator_replaced_the_pause()
+    public void Resuming_resets_the_count_even_after_an_operator_replaced_the_pause()
     {
         var story = Story.Of(Guarded(2));
         for (var round = 0; round < 3; round++)
@@ -93,7 +93,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void Resuming_keeps_the_count_of_other_jobs()
+    public void Resuming_keeps_the_count_of_a_job_without_a_failure_guard()
     {
         var story = Story.Of(Guarded(0));
         Next(story, Failed);
@@ -106,7 +106,7 @@ public sealed class FailureGuardSpec
     [Theory]
     [InlineData(null, "ada")]
     [InlineData(60, Pause.ByFailureGuard)]
-    public void Replaces_only_a_pause_that_would_end_by_itself(int? seconds, string author)
+    public void Replaces_a_timed_pause_but_not_an_indefinite_one(int? seconds, string author)
     {
         var story = Story.Of(Guarded(1)).At(10).Plan();
         story.Starts(story.First(10));
@@ -184,7 +184,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void Adding_the_limit_revokes_what_is_armed_ahead_and_applies_at_the_next_failure()
+    public void Adding_the_limit_revokes_armed_attempts_and_applies_at_the_next_failure()
     {
         var story = Story.Of(Guarded(0));
         for (var i = 0; i < 3; i++) Next(story, Failed);
@@ -198,7 +198,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void A_node_cannot_declare_it_or_exit_codes_for_a_crontab_line()
+    public void A_crontab_line_cannot_set_a_failure_guard_or_exit_codes()
     {
         var line = Assert.Single(new EditedCrontab(EditedCrontab.OfSystem).Read("0 3 * * * root backup\n").Lines).Declared;
         var work = (ShellWork)line.Work;

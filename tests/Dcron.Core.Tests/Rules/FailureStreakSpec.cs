@@ -35,7 +35,7 @@ public sealed class FailureStreakSpec
     }
 
     [Fact]
-    public void Counts_beyond_the_kept_outcomes_and_through_the_trash()
+    public void The_count_outlasts_the_kept_outcomes_and_a_restore_from_the_trash()
     {
         var story = After([.. Enumerable.Repeat(Failed, 25), .. Enumerable.Repeat(Skipped, 25)]);
         var deleted = DeletedJob.Of(story.Job, story.Now);
