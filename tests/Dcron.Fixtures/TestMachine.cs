@@ -7,7 +7,7 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A home, a data folder and two ports of loopback, with both programs inside the test's process.</summary>
+/// <summary>A simulated machine with a home directory, a data directory and two loopback ports. It runs dcron and dcrond in the test process.</summary>
 internal sealed class TestMachine(string name) : IAsyncDisposable
 {
     private readonly int[] ports = FreePorts.Next(2);
@@ -29,7 +29,7 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
 
     public string Log => node?.Said ?? "";
 
-    /// <summary>The options that keep it apart from the others.</summary>
+    /// <summary>Options that isolate this machine's data directory and ports from other machines.</summary>
     public string[] Own => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
 
     // The context file then has the same path on Windows as elsewhere.
@@ -66,7 +66,7 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
 
     public async Task<string> InviteAsync(string more = "") => TokenIn(await DcronAsync($"node invite {more}".TrimEnd()));
 
-    /// <param name="args">None: its node.conf.</param>
+    /// <param name="args">The dcrond arguments. If empty, the machine's node.conf is loaded.</param>
     public async Task<NodeConfig> LoadAsync(params string[] args)
     {
         var call = await NodeCommandLine.RunAsync(args is [] ? ["--config", Path.Combine(Data, "node.conf")] : args, new Hashtable(), new(), Clock);

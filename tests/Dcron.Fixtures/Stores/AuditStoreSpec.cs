@@ -3,7 +3,7 @@ using Dcron.Core.Audit;
 
 namespace Dcron.Fixtures;
 
-/// <summary>What every store of the audit does.</summary>
+/// <summary>Contract tests for every <see cref="IAuditStore"/>.</summary>
 public abstract class AuditStoreSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -42,7 +42,7 @@ public abstract class AuditStoreSpec
         Same([asked[0].Done() with { After = large }, .. asked[2..]], await store.ReadAsync(null, null, 200, Cancel));
     }
 
-    /// <summary>Makes an empty one, and gives the way to open it.</summary>
+    /// <summary>Creates an empty store and returns a function that opens it.</summary>
     protected abstract Task<Func<IAuditStore>> MakeAsync();
 
     private static AuditEntry Entry(int i) => new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.put", i % 2 == 0 ? "job/ä'" : "job/ä'/x")

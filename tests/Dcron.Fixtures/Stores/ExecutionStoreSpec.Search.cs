@@ -171,7 +171,7 @@ public abstract partial class ExecutionStoreSpec
         async Task<string> CountAsync(ReadChart asked) => string.Join(", ", (await store.ChartAsync(asked, Cancel)).Steps[0].Outcomes.Select(o => $"{o.Key} {o.Value}"));
     }
 
-    // More than any database takes as parameters of one statement, so that a statement which grows with them fails instead of being slow.
+    // The exclusions exceed every database's parameter limit, so a statement that grows with them fails instead of just being slow.
     [Fact]
     public async Task Counts_while_tens_of_thousands_of_executions_are_open()
     {
@@ -229,7 +229,7 @@ public abstract partial class ExecutionStoreSpec
         await AssertFoundAsync([], ExecutionQuery.All);
     }
 
-    /// <summary>Asserts which are found, by their minutes after noon, also when they are asked for one by one.</summary>
+    /// <summary>Asserts the due times found, in minutes after noon, both in one page and with a page size of one.</summary>
     private async Task AssertFoundAsync(int[] minutes, ExecutionQuery query)
     {
         Assert.Equal(minutes, (await store.SearchAsync(query, null, 100, Cancel)).Items.Select(e => (int)(e.Id.Due - Noon).TotalMinutes));

@@ -7,7 +7,7 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.Fixtures;
 
-// Reads across all jobs, compared with what the store says of each job by itself.
+// Compares queries across all jobs with the store's results for each job.
 public abstract partial class ExecutionStoreSpec
 {
     private static readonly JobId[] SeededJobs = [Backup, JobId.Of("a"), JobId.Of("a-1"), JobId.Of("größe"), JobId.Of("7"), JobId.Of("77")];
@@ -59,7 +59,7 @@ public abstract partial class ExecutionStoreSpec
         }
     }
 
-    // More than one page of any store, with one second that is larger than a page, and gaps.
+    // The history has gaps and exceeds every store's page size. One of its seconds alone holds more than a page.
     [Fact]
     public async Task Summarizes_and_charts_a_large_uneven_history()
     {

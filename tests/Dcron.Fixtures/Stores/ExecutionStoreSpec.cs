@@ -7,13 +7,13 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.Fixtures;
 
-/// <summary>What every <see cref="IExecutionStore"/> does. A store's own spec derives from this and opens it.</summary>
+/// <summary>Contract tests for every <see cref="IExecutionStore"/>. Each store's spec derives from this class.</summary>
 public abstract partial class ExecutionStoreSpec : IAsyncLifetime
 {
     private static readonly CancellationToken Cancel = CancellationToken.None;
     private IExecutionStore store = null!;
 
-    /// <summary>An empty store, ready for <see cref="IExecutionStore.InitializeAsync"/>.</summary>
+    /// <summary>Opens an empty store, ready for <see cref="IExecutionStore.InitializeAsync"/>.</summary>
     protected abstract Task<IExecutionStore> OpenAsync();
 
     public async ValueTask InitializeAsync()
@@ -305,7 +305,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
 
     private Task WriteAsync(params AttemptRecord[] attempts) => store.WriteAsync(attempts, [], Cancel);
 
-    /// <summary>Whether there is more to trim.</summary>
+    /// <summary>Trims one batch. Returns true if there is more to trim.</summary>
     private async Task<bool> TrimAsync(HistoryPolicy keep, DateTimeOffset now, int most) =>
         (await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = keep }, now, most, Cancel)).Contains(Backup);
 

@@ -4,7 +4,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Records of attempts and skips as the specs of the stores need them.</summary>
+/// <summary>Builds attempt and skip records for the store specs.</summary>
 internal static class Records
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -32,7 +32,7 @@ internal static class Records
     public static SkipRecord Skip(DateTimeOffset after, DateTimeOffset through, string reason = "paused", JobId? job = null, DateTimeOffset? at = null) =>
         new(job ?? Backup, after, through, reason, "* * * * *", "Europe/Berlin", at ?? through);
 
-    /// <summary>One that ended as the first word says, started and with output where the others say so.</summary>
+    /// <summary>Builds an attempt from text such as "Failed started output": an outcome, then optional flags.</summary>
     public static AttemptRecord Said(string words) => Attempt(
         Noon,
         outcome: Enum.Parse<Outcome>(words.Split(' ')[0]),

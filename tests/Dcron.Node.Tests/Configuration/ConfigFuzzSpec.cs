@@ -5,7 +5,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Tests.Configuration;
 
-/// <summary>A configuration is accepted or refused with a message. What is accepted can also be used.</summary>
+/// <summary>A configuration is either accepted and usable, or rejected with an error message.</summary>
 public sealed class ConfigFuzzSpec : IDisposable
 {
     private static readonly string[] Files =
@@ -61,7 +61,7 @@ public sealed class ConfigFuzzSpec : IDisposable
 
     private Fuzzer FuzzerOf(string parser) => Fuzzer.OfText(Files, parser == "syntax" ? Parse : Load);
 
-    // Akka reads the printed settings, so whatever is accepted must survive that.
+    // Akka parses the printed settings, so every accepted input must survive a round trip.
     private static bool Parse(string text) => IsAccepted(() =>
     {
         var printed = new Settings(HoconFile.Read("dcron.executor.inherit-environment = []\n" + text, "node.conf")).ToHocon();
