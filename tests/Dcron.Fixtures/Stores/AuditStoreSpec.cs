@@ -11,7 +11,7 @@ public abstract class AuditStoreSpec
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Gives_back_what_two_nodes_wrote_newest_first_until_it_is_too_old()
+    public async Task Returns_entries_from_two_writers_newest_first_until_they_are_trimmed()
     {
         var open = await MakeAsync();
         var all = Enumerable.Range(0, 150).Reverse().Select(Entry).ToList();
@@ -29,7 +29,7 @@ public abstract class AuditStoreSpec
     }
 
     [Fact]
-    public async Task Keeps_an_outcome_when_the_request_comes_again_and_takes_the_largest_entries()
+    public async Task Keeps_the_outcome_of_a_rewritten_request_and_accepts_maximum_size_entries()
     {
         await using var store = (await MakeAsync())();
         var large = $$"""{"a":"{{new string('x', 98_000)}}"}""";

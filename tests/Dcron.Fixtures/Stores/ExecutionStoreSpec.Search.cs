@@ -12,7 +12,7 @@ public abstract partial class ExecutionStoreSpec
     private static readonly JobId Other = JobId.Of("other");
 
     [Fact]
-    public async Task Finds_by_a_text_in_the_output_of_any_attempt_in_whatever_case()
+    public async Task Searches_the_output_of_every_attempt_ignoring_case()
     {
         await WriteAsync([.. Enumerable.Range(1, 250).Select(i => Attempt(Noon.AddSeconds(i), output: i % 100 == 0 ? "Übel: 5%" : "übel: 50"))]);
         await WriteAsync(Attempt(Noon, outcome: Outcome.Failed, output: new string('x', 2_000) + "ÜBEL: 5%"), Attempt(Noon, number: 2));
@@ -34,7 +34,7 @@ public abstract partial class ExecutionStoreSpec
     [Theory]
     [InlineData(5_000_000_000)]
     [InlineData(null)]
-    public async Task Finds_an_attempt_with_what_its_processes_used(long? peak)
+    public async Task Returns_an_attempt_with_its_resource_usage(long? peak)
     {
         var written = Attempt(Noon, output: "");
         written = written with { Result = written.Result with { Usage = new(TimeSpan.FromMilliseconds(1_234), peak) } };
@@ -44,7 +44,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Finds_executions_of_all_jobs_newest_due_first_with_all_their_attempts_and_without_output()
+    public async Task Searches_all_jobs_newest_first_with_all_attempts_and_no_output()
     {
         await WriteAsync(
             Attempt(Noon, number: 2), Attempt(Noon, outcome: Outcome.Failed), Attempt(Noon, node: "n2"),
@@ -60,7 +60,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Finds_executions_by_what_is_asked_of_them()
+    public async Task Filters_executions_by_job_node_trigger_outcome_and_due_time()
     {
         await WriteAsync(
             Attempt(Noon, outcome: Outcome.Failed), Attempt(Noon, number: 2),
@@ -85,7 +85,7 @@ public abstract partial class ExecutionStoreSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Pages_across_jobs_cover_all_once_while_executions_are_added(bool ofOneJob)
+    public async Task Search_pages_return_each_execution_once_while_executions_are_added(bool ofOneJob)
     {
         await store.WriteAsync([.. Enumerable.Range(0, 40).Select(i => Attempt(Noon.AddSeconds(i / 8), ofOneJob ? Backup : JobId.Of("job-" + (i % 4)), i % 8 < 4 ? "" : "m" + (i % 8)))], [], Cancel);
         var query = new ExecutionQuery { Job = ofOneJob ? Backup : null };
@@ -108,7 +108,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Finds_the_few_that_failed_for_good_among_many_that_failed_once()
+    public async Task Finds_the_few_final_failures_among_many_successful_retries()
     {
         await store.WriteAsync(
             [.. Enumerable.Range(0, 300).SelectMany(i => new[] { Attempt(Noon.AddSeconds(i), outcome: Outcome.Failed), Attempt(Noon.AddSeconds(i), number: 2, outcome: i % 100 == 50 ? Outcome.Failed : Outcome.Succeeded) })], [], Cancel);
@@ -130,7 +130,7 @@ public abstract partial class ExecutionStoreSpec
     [InlineData("")]
     [InlineData("12.")]
     [InlineData("backup.'; DROP TABLE")]
-    public async Task Refuses_a_cursor_across_jobs_that_is_none(string cursor) =>
+    public async Task Search_rejects_a_malformed_cursor(string cursor) =>
         await Assert.ThrowsAsync<FormatException>(() => store.SearchAsync(ExecutionQuery.All, cursor, 10, Cancel));
 
     [Fact]
@@ -157,7 +157,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Counts_no_execution_that_it_is_told_to_leave_out()
+    public async Task A_chart_omits_excluded_executions()
     {
         var byHand = Attempt(Noon) with { Id = new AttemptId(new ExecutionId(Backup, Noon, "m4f1d09ab"), "n1", 1) };
         await WriteAsync(Attempt(Noon, outcome: Outcome.Failed), byHand, Attempt(Noon, Other, outcome: Outcome.Failed), Attempt(Noon, Other, number: 2), Attempt(Noon.AddSeconds(1)));
@@ -173,7 +173,7 @@ public abstract partial class ExecutionStoreSpec
 
     // The exclusions exceed every database's parameter limit, so a statement that grows with them fails instead of just being slow.
     [Fact]
-    public async Task Counts_while_tens_of_thousands_of_executions_are_open()
+    public async Task A_chart_can_exclude_tens_of_thousands_of_unfinished_executions()
     {
         var open = Enumerable.Range(0, 25_000).Select(i => ExecutionId.Scheduled(JobId.Of($"büro-{i % 500}"), Noon.AddSeconds(i / 500))).ToList();
         await store.WriteAsync([.. open.Take(300).Select(id => Attempt(id.Due, id.Job)), Attempt(Noon), Attempt(Noon.AddSeconds(-1), open[0].Job)], [], Cancel);
@@ -185,7 +185,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Tells_how_late_executions_started()
+    public async Task A_chart_reports_how_late_executions_started()
     {
         await store.WriteAsync([.. Enumerable.Range(0, 100).Select(i => Late(Noon, JobId.Of("job-" + i), i + 1))], [], Cancel);
         await WriteAsync(
@@ -210,7 +210,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Counts_no_more_steps_than_a_chart_has()
+    public async Task Rejects_a_chart_with_an_invalid_range_or_step()
     {
         await Assert.ThrowsAsync<ArgumentException>(() => store.ChartAsync(new ReadChart(Noon, Noon.AddSeconds(HistoryChart.MaxSteps + 1), TimeSpan.FromSeconds(1), null), Cancel));
         await Assert.ThrowsAsync<ArgumentException>(() => store.ChartAsync(new ReadChart(Noon, Noon, TimeSpan.FromSeconds(1), null), Cancel));
@@ -218,7 +218,7 @@ public abstract partial class ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Trims_by_age_also_what_was_due_long_before_it_ran()
+    public async Task Trims_by_finish_time_an_attempt_that_ran_long_after_it_was_due()
     {
         await WriteAsync(Attempt(Noon, finished: Noon.AddDays(3)), Attempt(Noon.AddMinutes(1)));
 

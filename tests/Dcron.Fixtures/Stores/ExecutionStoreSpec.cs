@@ -29,7 +29,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Gives_back_an_attempt_as_it_was_written()
+    public async Task Returns_an_attempt_as_it_was_written()
     {
         var written = Attempt(Noon, outcome: Outcome.Failed, reason: "exit code 3", output: "größer ✓ 🚀\n") with { OutputCut = 77 };
         await WriteAsync(written);
@@ -56,7 +56,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Keeps_when_a_node_was_chosen_and_what_a_run_by_hand_was_asked_for_with_also_in_lists()
+    public async Task Find_and_list_return_the_planning_time_and_manual_run_request()
     {
         var overrides = new RunOverrides(System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "größer\0"), ["--full", ""]);
         var written = Attempt(Noon, suffix: "m1") with { PlannedAt = Noon.AddSeconds(-15), Request = new RunRequest(true, overrides) };
@@ -70,7 +70,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Knows_nothing_of_an_execution_that_was_not_written()
+    public async Task Returns_null_for_an_unknown_execution()
     {
         await WriteAsync(Attempt(Noon));
         Assert.Null(await store.FindAsync(ExecutionId.Scheduled(Backup, Noon.AddSeconds(1)), Cancel));
@@ -87,7 +87,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Takes_text_that_no_database_likes()
+    public async Task Replaces_NUL_characters_and_lone_surrogates_in_text()
     {
         await WriteAsync(Attempt(Noon, output: "a\0b\ud800c", reason: "\0"));
         var attempt = (await store.FindAsync(ExecutionId.Scheduled(Backup, Noon), Cancel))!.Attempts[0];
@@ -105,7 +105,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     [InlineData("Cancelled", "Failed started", "Failed started")]
     [InlineData("Lost", "Skipped", "Skipped")]
     [InlineData("Failed started output", "TimedOut started output", "TimedOut started output")]
-    public async Task Keeps_the_better_evidence_of_one_attempt(string first, string second, string kept)
+    public async Task Keeps_the_more_informative_of_two_records_of_one_attempt(string first, string second, string kept)
     {
         await WriteAsync(Said(first));
         await WriteAsync(Said(second));
@@ -113,14 +113,14 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Takes_several_records_of_one_attempt_in_one_batch()
+    public async Task Merges_several_records_of_one_attempt_in_one_batch()
     {
         await WriteAsync(Said("Lost"), Said("Succeeded started output"), Said("Succeeded started"));
         Assert.Equal(Said("Succeeded started output"), Assert.Single((await store.FindAsync(Said("Lost").Id.Execution, Cancel))!.Attempts));
     }
 
     [Fact]
-    public async Task Lists_newest_due_first_with_attempts_by_node_and_number_and_without_output()
+    public async Task Lists_executions_newest_first_with_sorted_attempts_and_no_output()
     {
         await WriteAsync(
             Attempt(Noon, node: "n2"), Attempt(Noon, node: "n1", number: 2), Attempt(Noon, node: "n1", outcome: Outcome.Failed),
@@ -135,7 +135,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Pages_cover_all_once_while_executions_are_added_and_trimmed()
+    public async Task List_pages_return_each_execution_once_during_writes_and_trimming()
     {
         await store.WriteAsync([.. Enumerable.Range(0, 25).Select(i => Attempt(Noon.AddSeconds(i / 3), suffix: i % 3 == 0 ? "" : "m" + (i % 3)))], [], Cancel);
         var seen = new List<string>();
@@ -155,7 +155,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_page_that_ends_with_the_list_has_no_next()
+    public async Task A_full_last_page_has_no_next_cursor()
     {
         await WriteAsync(Attempt(Noon), Attempt(Noon.AddSeconds(1)));
         Assert.Null((await store.ListAsync(Backup, null, 2, Cancel)).Next);
@@ -167,11 +167,11 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     [InlineData("12")]
     [InlineData("x.y")]
     [InlineData("12.'; DROP TABLE")]
-    public async Task Refuses_a_cursor_that_is_none(string cursor) =>
+    public async Task List_rejects_a_malformed_cursor(string cursor) =>
         await Assert.ThrowsAsync<FormatException>(() => store.ListAsync(Backup, cursor, 10, Cancel));
 
     [Fact]
-    public async Task Reads_a_range_after_one_instant_and_through_another_oldest_first()
+    public async Task Reads_a_range_with_exclusive_start_and_inclusive_end_oldest_first()
     {
         for (var i = 0; i < 4; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)));
         await store.WriteAsync([], [Skip(Noon.AddMinutes(-9), Noon), Skip(Noon, Noon.AddMinutes(1)), Skip(Noon.AddMinutes(2), Noon.AddMinutes(9)), Skip(Noon.AddMinutes(3), Noon.AddMinutes(9))], Cancel);
@@ -185,7 +185,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_range_too_wide_to_account_for_yields_one_execution_more_than_the_bound()
+    public async Task An_oversized_range_returns_one_execution_more_than_the_limit()
     {
         await store.WriteAsync([.. Enumerable.Range(0, Accounting.MaxEntries + 5).Select(i => Attempt(Noon.AddSeconds(i), output: ""))], [], Cancel);
         var range = await store.ReadRangeAsync(Backup, Noon.AddSeconds(-1), Noon.AddDays(1), Cancel);
@@ -194,7 +194,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Keeps_skips_of_one_second_apart_by_their_suffix()
+    public async Task Distinguishes_skips_in_the_same_second_by_their_suffix()
     {
         SkipRecord[] skips = [Skip(Noon, Noon.AddSeconds(1)), Skip(Noon, Noon.AddSeconds(1), "misfire") with { Suffix = "m1" }, Skip(Noon, Noon.AddSeconds(1), "overlap") with { Suffix = "m2" }];
         await store.WriteAsync([], skips, Cancel);
@@ -214,7 +214,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Trims_to_the_newest_executions_oldest_first_in_steps()
+    public async Task Trims_the_oldest_executions_in_batches_down_to_the_retention_count()
     {
         for (var i = 0; i < 10; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), node: "n2"), Attempt(Noon.AddMinutes(i), JobId.Of("other")));
         var keep = new HistoryPolicy(3, null);
@@ -231,7 +231,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Deletes_all_of_a_job_when_nothing_is_to_be_kept()
+    public async Task Deletes_all_history_of_a_job_with_a_retention_count_of_zero()
     {
         for (var i = 0; i < 5; i++) await WriteAsync(Attempt(Noon.AddMinutes(i)), Attempt(Noon.AddMinutes(i), JobId.Of("backup-2")));
         await store.WriteAsync([], [Skip(Noon, Noon.AddMinutes(1))], Cancel);
@@ -246,7 +246,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Trims_what_is_older_than_the_policy_says()
+    public async Task Trims_records_older_than_the_maximum_age()
     {
         for (var i = 0; i < 10; i++) await WriteAsync(Attempt(Noon.AddHours(i)));
         await store.WriteAsync([], [Skip(Noon, Noon.AddHours(1)), Skip(Noon.AddHours(7), Noon.AddHours(8))], Cancel);
@@ -258,7 +258,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Trims_skips_by_number_as_well()
+    public async Task Trims_skips_to_the_retention_count()
     {
         await store.WriteAsync([], [.. Enumerable.Range(0, 10).Select(i => Skip(Noon.AddMinutes(i), Noon.AddMinutes(i + 1)))], Cancel);
         Assert.False(await TrimAsync(new HistoryPolicy(4, null), Noon, 100));
@@ -280,7 +280,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Trims_by_age_whatever_the_job()
+    public async Task Trims_by_age_across_all_jobs()
     {
         for (var i = 0; i < 6; i++) await WriteAsync(Attempt(Noon.AddHours(i), JobId.Of("job-" + i)));
         await store.WriteAsync([], [Skip(Noon, Noon.AddHours(1))], Cancel);
@@ -295,7 +295,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Takes_the_same_batch_from_two_writers_at_once()
+    public async Task Accepts_the_same_batch_from_concurrent_writers()
     {
         var batch = Enumerable.Range(0, 500).Select(i => Attempt(Noon, JobId.Of("job-" + i))).ToList();
         var reversed = batch.AsEnumerable().Reverse().ToList();

@@ -14,7 +14,7 @@ public sealed class CrontabKeysSpec : IDisposable
 
     // On a cronie system, detection would start files that an existing node has always ignored.
     [Fact]
-    public void Behaves_like_Debians_cron_unless_another_is_chosen()
+    public void Defaults_to_the_Debian_cron_flavor()
     {
         Assert.Equal("debian", loading.Load().Crontabs.Flavor.Name);
         Assert.True(loading.Set("dcron.crontabs.flavor=cronie").Load().Crontabs is { Flavor.Name: "cronie", SuggestedFlavor: null });
@@ -25,7 +25,7 @@ public sealed class CrontabKeysSpec : IDisposable
     [InlineData("debian", true, "cronie /var/spool/cron/crontabs")]
     [InlineData("fedora", false, "cronie /var/spool/cron")]
     [InlineData("suse", true, "suse /var/spool/cron/tabs")]
-    public void Detects_the_cron_and_the_spool_of_the_system(string id, bool hasCronie, string expected)
+    public void Detects_the_cron_flavor_and_spool_directory(string id, bool hasCronie, string expected)
     {
         loading.Write("usr/lib/os-release", $"ID={id}\n");
         if (hasCronie) loading.Write("usr/bin/cronnext", "");

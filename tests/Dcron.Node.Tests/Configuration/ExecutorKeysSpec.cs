@@ -7,7 +7,7 @@ public sealed class ExecutorKeysSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void Tells_of_every_rule_that_cannot_mean_what_it_says_and_shows_no_secret()
+    public void Reports_every_invalid_rule_without_revealing_secrets()
     {
         string[] wrong =
         [
@@ -44,7 +44,7 @@ public sealed class ExecutorKeysSpec : IDisposable
     }
 
     [Fact]
-    public void Takes_rules_for_brokers_and_gives_no_tag_without_the_connectors() =>
+    public void Accepts_broker_rules_and_adds_no_tag_without_the_connectors() =>
         Assert.Empty(loading.Set("dcron.executor.allow.kinds=nats,kafka", "dcron.executor.allow.urls=nats://bus,kafkas://*:9093").Load().Tags);
 
     [Theory]
@@ -54,11 +54,11 @@ public sealed class ExecutorKeysSpec : IDisposable
     [InlineData("\"team=web\" = [web]", "lists named kinds")]
     [InlineData("\"team=web\" { folders = [srv] }", "an absolute path")]
     [InlineData("\"team=web\" { commands = [\"*\", df] }", "complete commands")]
-    public void Refuses_lists_of_a_label_that_would_restrict_nothing(string section, string problem) => Assert.Contains(
+    public void Rejects_per_label_allow_lists_that_would_restrict_nothing(string section, string problem) => Assert.Contains(
         problem, Assert.Single(loading.WithFile("teams.conf", $"dcron.executor.allow-by-label {{ {section} }}").Problems()), StringComparison.Ordinal);
 
     [Fact]
-    public void Passes_the_lists_of_a_label_with_dots_to_the_executor()
+    public void Passes_the_allow_lists_of_a_dotted_label_to_the_executor()
     {
         var config = loading.WithFile("teams.conf", "dcron.executor.allow-by-label { \"example.org/team=web\" { users = [web] } }").Load();
 
@@ -67,6 +67,6 @@ public sealed class ExecutorKeysSpec : IDisposable
     }
 
     [Fact]
-    public void Prints_who_may_use_a_secret() =>
+    public void Prints_the_labels_that_may_use_a_secret() =>
         Assert.Contains("[\"team=db\"]", loading.Set("dcron.executor.secrets.db-password=[team=db]").Load().Printed, StringComparison.Ordinal);
 }

@@ -20,7 +20,7 @@ public sealed class FirstStartSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public async Task Loads_a_crontab_into_a_cluster_without_jobs_only()
+    public async Task Loads_the_crontab_only_if_the_cluster_has_no_jobs()
     {
         var start = Of(Two);
         await start.LoadAsync(TestContext.Current.CancellationToken);
@@ -33,7 +33,7 @@ public sealed class FirstStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Goes_on_where_the_node_was_stopped_in_the_middle()
+    public async Task Resumes_an_interrupted_load()
     {
         var start = Of(Two);
         using var stopped = new CancellationTokenSource();
@@ -52,7 +52,7 @@ public sealed class FirstStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Lets_the_node_live_when_the_file_cannot_be_read()
+    public async Task An_unreadable_crontab_does_not_block_startup()
     {
         var start = Of(Two);
         File.Delete(Path.Combine(loading.Folder, "crontab"));
@@ -64,7 +64,7 @@ public sealed class FirstStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Loads_nothing_that_it_would_garble()
+    public async Task Loads_nothing_from_a_crontab_with_an_invalid_encoding()
     {
         var start = Of(Two);
         File.WriteAllBytes(Path.Combine(loading.Folder, "crontab"), System.Text.Encoding.Latin1.GetBytes("0 3 * * * sichern /srv/Größe\n"));
@@ -77,7 +77,7 @@ public sealed class FirstStartSpec : IDisposable
     [Theory]
     [InlineData("executor", 0)]
     [InlineData("api", 2)]
-    public async Task Loads_only_where_its_certificate_may_put_jobs(string role, int loaded)
+    public async Task Loads_only_if_the_node_certificate_may_create_jobs(string role, int loaded)
     {
         var (clock, folder) = (TimeProvider.System, Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).FullName);
         var authority = CertificateAuthority.Create("test", clock.GetUtcNow());

@@ -24,7 +24,7 @@ public sealed class HistoryLimitSettingSpec : IDisposable
     [InlineData("lots")]
     [InlineData("17179869184GiB")]
     [InlineData("99999999999999999999B")]
-    public void Rejects_what_is_too_small_too_large_or_no_size(string text) =>
+    public void Rejects_an_out_of_range_or_malformed_size(string text) =>
         Assert.Contains("dcron.history.sql.max-size", Assert.Single(loading.Set($"dcron.history.sql.max-size={text}").Problems()), StringComparison.Ordinal);
 
     [Theory]

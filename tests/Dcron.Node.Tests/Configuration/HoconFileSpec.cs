@@ -21,11 +21,11 @@ public sealed class HoconFileSpec : IDisposable
     }
 
     [Fact]
-    public void Finds_the_shipped_files_for_an_include_from_anywhere() =>
+    public void Resolves_an_include_of_a_shipped_file_from_any_directory() =>
         Assert.True(loading.WithFile("main.conf", "include \"single.conf\"").Load().StandsAlone);
 
     [Fact]
-    public void Names_a_missing_include_and_who_wanted_it()
+    public void Reports_a_missing_include_at_its_position_in_the_including_file()
     {
         var problem = Assert.Single(loading.WithFile("main.conf", "include \"gone.conf\"").Problems());
 
@@ -33,7 +33,7 @@ public sealed class HoconFileSpec : IDisposable
     }
 
     [Fact]
-    public void Refuses_text_that_it_would_garble_and_reads_UTF_16()
+    public void Rejects_Latin_1_text_and_reads_UTF_16()
     {
         var file = Path.Combine(loading.Set("dcron.cluster.alone=on").WithFile("main.conf", "").Folder, "main.conf");
         File.WriteAllBytes(file, System.Text.Encoding.Latin1.GetBytes("dcron.data-dir = \"/tmp/grün\"\n"));
@@ -44,11 +44,11 @@ public sealed class HoconFileSpec : IDisposable
     }
 
     [Fact]
-    public void Knows_the_home_folder() =>
+    public void Expands_a_tilde_to_the_home_directory() =>
         Assert.Equal(Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), "dcron"), loading.Set("dcron.cluster.alone=on").WithFile("main.conf", "dcron.data-dir = \"~/dcron\"").Load().DataDir);
 
     [Fact]
-    public void Ends_a_circle_of_includes() =>
+    public void Rejects_an_include_cycle() =>
         Assert.Contains("includes itself", Assert.Single(loading.WithFile("main.conf", "include \"main.conf\"").Problems()), StringComparison.Ordinal);
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = ${a} [1]", "line 1, column 1: a: a substitution names a setting that has no value")]
     [InlineData("a = ${b}\nb = ${a}", "line 1, column 1: a: its substitutions form a cycle")]
     [InlineData("a = [{ b = 1 }]", "line 1, column 6: a: is a list of sections")]
-    public void Refuses_a_mistake_with_its_position_and_key(string text, string problem) =>
+    public void Reports_a_syntax_error_with_its_position_and_key(string text, string problem) =>
         Assert.Contains($"x.conf, {problem}", Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
 
     [Theory]
@@ -124,7 +124,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("base { x = 1, y = 2 }\na = ${base}\nb = ${base.x}\" s\"\nc = ${d}\nd = late")]
     [InlineData("a = 1\na { b = 2 }\nc { d = 1 }\nc = 2\ne = /opt/a-b_c+d/ä.txt\nf\n{\n g = 10 s\n}")]
     [InlineData("\"a b\" { \"team=x\" = 1 }\nc = \" padded \"\nd = 50%\ne = it's;(x)")]
-    public void Reads_as_Akka_does(string text)
+    public void Parses_the_same_values_as_the_Akka_parser(string text)
     {
         var expected = Akka.Configuration.ConfigurationFactory.ParseString(text);
         var actual = Akka.Configuration.ConfigurationFactory.ParseString(new Settings(HoconFile.Read(text, "x.conf")).ToHocon());
@@ -144,7 +144,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = \"\"\"{ \" [ +=\"\"\"")]
     [InlineData("include-all = 1")]
     [InlineData("b = 1\na = ${b}")]
-    public void Leaves_the_same_signs_alone_where_they_mean_nothing(string text) => Assert.NotEmpty(HoconFile.Read(text, "x.conf"));
+    public void Accepts_syntax_lookalikes_in_comments_strings_and_keys(string text) => Assert.NotEmpty(HoconFile.Read(text, "x.conf"));
 
     [Theory]
     [InlineData("a { b { c = 1 }, d = 2 }", "a.b.c=1 a.d=2")]

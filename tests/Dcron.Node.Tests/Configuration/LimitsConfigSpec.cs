@@ -11,7 +11,7 @@ public sealed class LimitsConfigSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void Sets_no_limits_by_itself_and_guards_against_runaways()
+    public void Defaults_to_no_concurrency_limits_with_runaway_protection_on()
     {
         var settings = DcronSettings.From(loading.Config("single.conf").Load().Hocon);
 
@@ -20,7 +20,7 @@ public sealed class LimitsConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Reads_limits_of_labels_from_a_file()
+    public void Reads_label_limits_from_a_file()
     {
         var file = "dcron.limits { cluster = 40, labels { \"pool=db\" = 4, \"team=a.b\" = 7 } }";
 
@@ -31,7 +31,7 @@ public sealed class LimitsConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Reads_a_limit_of_a_label_from_an_option()
+    public void Reads_a_label_limit_from_a_command_line_option()
     {
         var limits = DcronSettings.From(loading.Config("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon).Limits;
 
@@ -39,7 +39,7 @@ public sealed class LimitsConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Says_that_an_option_sets_one_key_and_no_section() => Assert.StartsWith(
+    public void Rejects_a_set_option_that_assigns_a_whole_section() => Assert.StartsWith(
         "dcron.limits.labels: a section cannot be set as a whole (--set); set its keys individually",
         Assert.Single(loading.Config("single.conf").Set("dcron.limits.labels={\"pool=db\"=4}").Problems()), StringComparison.Ordinal);
 
@@ -49,6 +49,6 @@ public sealed class LimitsConfigSpec : IDisposable
     [InlineData("dcron.limits.labels { \"pool=db\" = 0 }", "expected a whole number from 1 to 1000000")]
     [InlineData("dcron.limits.cluster = -1", "expected a whole number from 0 to 1000000")]
     [InlineData("dcron.scheduler.runaway.factor = 0", "expected a whole number from 1 to 1000")]
-    public void Says_what_is_wrong(string text, string expected) =>
+    public void Reports_the_expected_value_for_an_invalid_limit(string text, string expected) =>
         Assert.Contains(loading.WithFile("a.conf", text).Problems(), p => p.Contains(expected, StringComparison.Ordinal));
 }

@@ -16,7 +16,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("http.port=1", "http.port: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.http.port)")]
     [InlineData("max-running=1", "max-running: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.executor.max-running)")]
     [InlineData("dcron.http=1", "dcron.http: is a section, not a value (--set)")]
-    public void Refuses_an_unknown_key_and_names_the_nearest(string option, string problem) =>
+    public void Rejects_an_unknown_key_and_suggests_the_closest_match(string option, string problem) =>
         Assert.Contains(problem, loading.Set(option).Problems());
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("akka.cluster.seed-nodes=10.0.0.1:4053", "akka.tcp://dcron@HOST:PORT")]
     [InlineData("akka.persistence.journal.sql.provider-name=Oracle", "SQLite.MS, or PostgreSQL")]
     [InlineData("dcron.first-start.crontab=/does/not/exist", "an existing crontab file")]
-    public void Refuses_a_wrong_value_with_its_key_and_what_was_expected(string option, string expected)
+    public void Reports_an_invalid_value_with_its_key_and_the_expected_format(string option, string expected)
     {
         var problem = Assert.Single(loading.Set(option).Problems());
 
@@ -49,7 +49,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     }
 
     [Fact]
-    public void Lists_every_problem_at_once_and_where_it_was_written()
+    public void Reports_all_problems_at_once_with_their_sources()
     {
         var problems = loading.WithFile("own.conf", "dcron.cluster.alone = on\ndcron.http.prt = 1\ndcron.node.name = \"a b\"")
             .Environment("DCRON__LOG__FORMAT", "xml")
@@ -67,7 +67,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("webhook-url=ftp://127.0.0.1", "webhook-payload=x", "an http or https URL")]
     [InlineData("webhook-url=http://127.0.0.1:9", "webhook-payload=", "a template for the request body")]
     [InlineData("webhook-url=http://127.0.0.1:9", "webhook-payload={{ .Nothing }}", "Nothing")]
-    public void Refuses_a_webhook_that_could_not_be_sent(string address, string payload, string expected)
+    public void Rejects_a_webhook_with_an_invalid_URL_or_payload(string address, string payload, string expected)
     {
         var problems = loading.Set("dcron.dkron." + address, "dcron.dkron." + payload, "dcron.dkron.pre-" + address, "dcron.dkron.pre-" + payload).Problems();
 
@@ -81,7 +81,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("akka.remote.dot-netty.tcp.hostname=10.0.0.1", "akka.remote.dot-netty.tcp.hostname")]
     [InlineData("akka.remote.dot-netty.tcp.hostname=node-1.example.org", "akka.remote.dot-netty.tcp.hostname")]
     [InlineData("akka.remote.dot-netty.tcp.hostname=", "akka.remote.dot-netty.tcp.hostname")]
-    public void Binds_nothing_but_loopback_until_told_that_it_is_insecure(string option, string key)
+    public void Binds_only_loopback_unless_allow_insecure_is_on(string option, string key)
     {
         var problem = Assert.Single(loading.Set(option).Problems());
 
@@ -95,7 +95,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("dcron.http.host=127.0.0.9")]
     [InlineData("dcron.http.host=::1")]
     [InlineData("akka.remote.dot-netty.tcp.hostname=localhost")]
-    public void Takes_any_name_of_loopback(string option) => loading.Set(option).Load();
+    public void Accepts_any_loopback_name_or_address(string option) => loading.Set(option).Load();
 
     [Fact]
     public void Suggests_single_conf_for_a_file_that_only_adds_a_setting() => Assert.Contains(
@@ -103,7 +103,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
         problem => problem.Contains("pass --config single.conf before your own file", StringComparison.Ordinal));
 
     [Fact]
-    public void Wants_seeds_or_a_word_that_the_node_is_alone()
+    public void Requires_seed_nodes_or_the_alone_setting()
     {
         var problem = Assert.Single(loading.Config("executor.conf").Problems());
 
@@ -112,11 +112,11 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     }
 
     [Fact]
-    public void Wants_a_connection_string_for_postgresql_once() =>
+    public void Reports_a_missing_PostgreSQL_connection_string_once() =>
         Assert.StartsWith("dcron.postgresql.connection-string: is not set", Assert.Single(loading.Config("postgresql.conf").Set("dcron.cluster.alone=on").Problems()), StringComparison.Ordinal);
 
     [Fact]
-    public void Names_a_missing_file_and_where_it_was_looked_for()
+    public void Reports_a_missing_file_with_the_searched_paths()
     {
         var problem = Assert.Single(loading.Config("nowhere.conf").Problems());
 
@@ -127,6 +127,6 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [Theory]
     [InlineData("dcron.http.port")]
     [InlineData("=1")]
-    public void Wants_path_and_value_of_an_option(string option) =>
+    public void Requires_a_path_and_a_value_in_a_set_option(string option) =>
         Assert.StartsWith("--set number 1: expected path=value", Assert.Single(loading.Set(option).Problems()), StringComparison.Ordinal);
 }
