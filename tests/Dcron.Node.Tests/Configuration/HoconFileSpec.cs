@@ -131,10 +131,12 @@ public sealed class HoconFileSpec : IDisposable
 
         Assert.Equal(Flatten(expected.Root, ""), Flatten(actual.Root, ""));
 
-        static IEnumerable<string> Flatten(Akka.Configuration.Hocon.HoconValue value, string path) =>
-            value.IsObject() ? value.GetObject().Items.OrderBy(item => item.Key).SelectMany(item => Flatten(item.Value, $"{path}/{item.Key}"))
-            : value.IsArray() ? [$"{path}=[{string.Join('|', value.GetStringList())}]"]
-            : [$"{path}={value.GetString()}"];
+        static IEnumerable<string> Flatten(Akka.Configuration.Hocon.HoconValue value, string path)
+        {
+            if (value.IsObject()) return value.GetObject().Items.OrderBy(item => item.Key).SelectMany(item => Flatten(item.Value, $"{path}/{item.Key}"));
+            if (value.IsArray()) return [$"{path}=[{string.Join('|', value.GetStringList())}]"];
+            return [$"{path}={value.GetString()}"];
+        }
     }
 
     [Theory]
