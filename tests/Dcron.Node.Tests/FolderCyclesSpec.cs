@@ -3,12 +3,12 @@ using Mono.Cecil;
 
 namespace Dcron.Node.Tests;
 
-/// <summary>The top-level folders of each project depend on each other without a cycle. The project's own folder counts as one of them.</summary>
+/// <summary>The top-level directories of each project have no dependency cycle. The project's root directory counts as one of them.</summary>
 public sealed partial class FolderCyclesSpec
 {
     private const string Root = "(root)";
 
-    // Its public entry point is in its root namespace and cannot move.
+    // Exempt from the rule for the root directory, because its public entry point is in the root namespace and cannot move.
     private const string Plugin = "Akka.Persistence.Etcd";
 
     private static readonly string Source = Repository.PathOf("src");
@@ -48,7 +48,7 @@ public sealed partial class FolderCyclesSpec
         Assert.Equal(cycle, InCycles([new("above", "a", ""), .. cycle, new("c", "below", "")]));
     }
 
-    // Removes the folders that use nothing, or that nothing uses, until only cycles and the paths between them are left.
+    // Removes directories without incoming or outgoing edges until only cycles and the paths between them remain.
     private static List<Edge> InCycles(List<Edge> edges)
     {
         var (users, used) = (edges.Select(edge => edge.From).ToHashSet(), edges.Select(edge => edge.To).ToHashSet());
@@ -56,13 +56,13 @@ public sealed partial class FolderCyclesSpec
         return left.Count == edges.Count ? left : InCycles(left);
     }
 
-    // Constants leave no trace in the compiled code.
+    // Reads using directives, because constants leave no trace in compiled code.
     private static IEnumerable<(string From, string To, string Where)> Imported(string project) =>
         from file in FilesOf(project)
         from import in Using().Matches(File.ReadAllText(file))
         select (NamespaceOf(file), import.Groups["name"].Value, Path.GetFileName(file));
 
-    // Razor components, and types of an enclosing namespace, need no using. The connectors are loaded at run time and have neither.
+    // Reads compiled code, because Razor components and types of an enclosing namespace need no using directive. The connectors have neither, and are loaded at run time.
     private static IEnumerable<(string From, string To, string Where)> Compiled(string project)
     {
         if (project == "Dcron.Connectors") return [];

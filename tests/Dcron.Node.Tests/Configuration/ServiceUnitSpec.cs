@@ -3,7 +3,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Configuration;
 
-/// <summary>What the unit for systemd promises about a node and its jobs.</summary>
+/// <summary>Checks the guarantees that the systemd unit gives a node and its jobs.</summary>
 public sealed class ServiceUnitSpec
 {
     private static readonly ILookup<string, string> Settings = File.ReadLines(Path.Combine(Repository.Root, "packaging", "dcrond.service"))

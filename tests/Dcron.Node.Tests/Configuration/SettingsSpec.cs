@@ -5,7 +5,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class SettingsSpec
 {
-    // Akka reads the text null as no value, quoted or not, and trims every text.
+    // Akka treats "null" as no value, even in quotes, and trims every string.
     private static readonly Gen<string> Text = Gen.OneOf(Gen.String[Gen.Char[' ', '~'], 0, 12], Gen.OneOf("", "a\nb\t\"c\"\\", "akka.tcp://dcron@h:1", "ü€", "${x}", "[1]", "#"))
         .Select(t => t.Trim()).Where(t => t != "null");
 

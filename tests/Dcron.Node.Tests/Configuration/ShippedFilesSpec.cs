@@ -7,7 +7,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class ShippedFilesSpec
 {
-    // Sections that Akka passes whole to a dispatcher, whose keys its reference lists under another dispatcher.
+    // Akka passes this section to a dispatcher as a whole. Its reference configuration lists the keys under another dispatcher.
     private const string Dispatcher = "akka.remote.default-remote-dispatcher";
     private const string DispatcherReference = "akka.actor.default-fork-join-dispatcher";
 

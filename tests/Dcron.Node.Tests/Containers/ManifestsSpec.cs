@@ -8,7 +8,7 @@ using static Dcron.Fixtures.Deployment;
 
 namespace Dcron.Node.Tests.Containers;
 
-/// <summary>Manifests and compose file, read strictly, and their very arguments, variables and files put before the reader of dcrond.</summary>
+/// <summary>Parses the Kubernetes manifests and the Compose file strictly, and loads their exact arguments, variables and files with dcrond's configuration reader.</summary>
 public sealed class ManifestsSpec
 {
     [Fact]

@@ -10,7 +10,7 @@ public sealed class SeedFinderSpec
     [Fact]
     public async Task A_member_does_not_dial_a_pod_that_has_not_answered()
     {
-        // A scheduler node of 0.1.0 closes the connection of a link, and is joined by the address of its pod.
+        // A 0.1.0 scheduler node closes link connections, so a member joins it by its pod address.
         using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         listener.Start();
         var (old, starting) = ($"{listener.LocalEndpoint}", $"127.0.0.1:{FreePorts.Next()}");

@@ -15,7 +15,7 @@ namespace Dcron.Node.Tests.Logging;
 
 public sealed class AkkaLogLevelSpec
 {
-    // The log takes every level here, so it shows what reaches the logger's mailbox.
+    // This log accepts every level, so it shows every event that reaches the logger's mailbox.
     [Fact]
     public async Task Debug_events_reach_the_logger_only_while_the_level_is_debug()
     {

@@ -5,7 +5,7 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>What pages have people type is taken by the programs that are named.</summary>
+/// <summary>Checks that the commands in the documentation are accepted by the programs they name.</summary>
 public sealed partial class CommandsInPagesSpec
 {
     private static readonly Terminal Nowhere = new(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
@@ -30,7 +30,7 @@ public sealed partial class CommandsInPagesSpec
             select $"{call.Page}: dcron {string.Join(' ', call.Words)}: {error.Message}");
     }
 
-    /// <summary>In the text a call may lack what it needs, or have words such as NAME in it.</summary>
+    /// <summary>Checks names only, because inline commands may omit required arguments or use placeholders such as NAME.</summary>
     [Fact]
     public void Every_command_and_option_of_dcron_that_is_named_is_there() => Page.AssertNone(
         from page in Page.All
@@ -63,7 +63,7 @@ public sealed partial class CommandsInPagesSpec
             options.AddRange(next.Options);
         }
 
-        // A noun alone, or what it has no command for?
+        // A command group may stand alone, but must not be followed by an unknown subcommand.
         if (place < words.Length && command.Subcommands.Count > 0 && !words[place].StartsWith('-')) return false;
         return OptionName().Matches(string.Join(' ', words)).Select(name => name.Value)
             .All(name => options.Any(option => option.Name == name || option.Aliases.Contains(name)));
@@ -71,7 +71,7 @@ public sealed partial class CommandsInPagesSpec
 
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 
-    // At the beginning of a line, behind another command, or after a prompt; up to the end of its line, or to a comment there.
+    // Matches a call at the start of a line, after another command or after a prompt, up to a comment or the end of the line.
     private const string CallPattern = @"(?<=^\$ |^|[|&(]\s*|[A-Z]+=\S+ |dcron/)dcron (?!is ready)" +
         @"(?=(?<call>([^\n'""#)$]|'[^']*'|""[^""]*""|\$\([^)]*\)|\$|(?<! )#)+))";
 

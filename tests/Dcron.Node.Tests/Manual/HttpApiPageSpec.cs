@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>Holds docs/reference/http-api.md against what there is.</summary>
+/// <summary>Checks docs/reference/http-api.md against the implementation.</summary>
 public sealed partial class HttpApiPageSpec : ApiSpec
 {
     private static readonly string Text = Page.Of("docs/reference/http-api.md").Text;
@@ -20,7 +20,7 @@ public sealed partial class HttpApiPageSpec : ApiSpec
     [Fact]
     public void Tells_of_every_type_of_event() => Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
-    /// <summary>The API's document holds only what is described; "Add an endpoint" in docs/internals/contributing.md says how.</summary>
+    /// <summary>The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in docs/internals/contributing.md.</summary>
     [Fact]
     public void Has_beside_it_a_description_of_every_endpoint()
     {

@@ -5,7 +5,7 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>Holds docs/reference/job.md against the schemas of the API's document, which are held against the code that reads jobs.</summary>
+/// <summary>Checks docs/reference/job.md against the OpenAPI schemas, which other tests check against the job parser.</summary>
 public sealed partial class JobDocumentPageSpec : ApiSpec
 {
     private static readonly Page Fields = Page.Of("docs/reference/job.md");
@@ -37,7 +37,7 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
             Assert.Equal(201, (await Host.PutJobAsync(document.Json.GetProperty("name").GetString()!, document.Json.GetRawText())).Status);
     }
 
-    /// <summary>The fields with their defaults, those of objects as <c>retry.delay</c>. What each kind of work has is told by itself.</summary>
+    /// <summary>Returns the fields with their defaults, nested ones as <c>retry.delay</c>. Fields specific to a kind of work are documented separately.</summary>
     private static IEnumerable<KeyValuePair<string, JsonNode?>> FieldsOf(JsonNode schema, string before) =>
         from property in schema["properties"]!.AsObject()
         where property.Key != "kind"

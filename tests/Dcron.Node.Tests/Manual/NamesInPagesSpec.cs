@@ -4,7 +4,7 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>What pages name is there: pages and headings, files and folders, specs, settings.</summary>
+/// <summary>Checks that the pages, headings, files, directories, specs and settings named in the documentation exist.</summary>
 public sealed partial class NamesInPagesSpec
 {
     private static readonly string[] Folders = ["src", "tests", "bench", "docs", "hocon", "packaging"];

@@ -14,7 +14,7 @@ public sealed class RollbackSettingsSpec
     [InlineData("0.2.0")]
     public void Every_setting_that_a_release_lacks_is_listed(string release)
     {
-        // Each section of that file has what its release added.
+        // Each section of the file lists the settings that one release added.
         var known = File.ReadLines(Repository.PathOf("tests/Dcron.Node.Tests/Manual/released-settings.txt"))
             .TakeWhile(line => !line.StartsWith('[') || string.CompareOrdinal(line, $"[{release}]") <= 0).ToHashSet();
         var listed = File.ReadLines(Repository.PathOf("docs/operate/upgrades.md")).Select(line => line.Split('|', StringSplitOptions.TrimEntries))

@@ -4,7 +4,7 @@ namespace Dcron.Node.Tests.Portability;
 
 public sealed class PortabilitySpec
 {
-    // Neither Debian nor conda-forge has the bash 3.2 of macOS, so this looks for what bash 4 and 5 added, and for GNU-only options.
+    // Neither Debian nor conda-forge has macOS's bash 3.2, so this pattern matches bash 4 and 5 features and GNU-only options instead.
     private const string NotOnMacOs = @"\b(mapfile|readarray|coproc|EPOCH\w+|BASHPID|nproc|realpath|flock)\b|(declare|local) -[a-zA-Z]*[Angl]|\|&|&>>|;;?&"
         + @"|\$\{\w+(\[[^]]*\])?([,^]|@[A-Za-z])|\[-[0-9]+\]|\[\[ -v |wait -n|globstar|\{\w+\}[<>]|sed -i|readlink -f|grep -\w*P|stat -c";
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Setup;
 
-/// <summary>With a stand-in for systemctl. <c>./build.sh test cron</c> does the same with the real systemd, cron and cronie.</summary>
+/// <summary>Uses a fake systemctl. <c>./build.sh test cron</c> runs the same checks with real systemd, cron and cronie.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class SystemdServiceSpec : IDisposable
 {
@@ -45,7 +45,7 @@ public sealed class SystemdServiceSpec : IDisposable
         Assert.Equal((UnixFileMode)0b111_101_101, File.GetUnixFileMode(machine.PathOf($"opt/dcron/dcrond-{Release.Version}/dcrond")));
         Assert.DoesNotContain("journal.db", Entries(), StringComparison.Ordinal);
 
-        // An upgrade needs no option, and must not forget how cron was.
+        // An upgrade needs no option, and must remember cron's original state.
         machine.Units.Clear();
         await ApplyAsync(await PlanAsync(replacesCron: false));
         Assert.Equal(unit, await File.ReadAllTextAsync(machine.PathOf(Unit), TestContext.Current.CancellationToken));

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>docs/reference/endpoints.md. The descriptions in the code are Markdown already.</summary>
+/// <summary>Renders docs/reference/endpoints.md. The descriptions in the code are already Markdown.</summary>
 internal static class EndpointsPage
 {
     public static string Render(EndpointDataSource source) => string.Join('\n', (string[])

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>Writes plain text from the code as Markdown that renders the same text.</summary>
+/// <summary>Escapes and formats plain text as Markdown.</summary>
 internal static class Markdown
 {
     public static string Text(string? plain)
@@ -12,12 +12,12 @@ internal static class Markdown
         return text.ToString();
     }
 
-    /// <summary>Code in a table cell.</summary>
+    /// <summary>Formats inline code for a table cell.</summary>
     public static string Code(string plain) => $"`{plain.Replace("|", "\\|", StringComparison.Ordinal)}`";
 
     public static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |";
 
-    /// <summary>Nothing if there are no rows.</summary>
+    /// <summary>Returns the table's lines, or none if there are no rows.</summary>
     public static IEnumerable<string> Table(string[] headings, IReadOnlyCollection<string> rows) =>
         rows.Count == 0 ? [] : [Row(headings), string.Concat(headings.Select(_ => "|---")) + "|", .. rows, ""];
 }
