@@ -37,7 +37,7 @@ public sealed partial class FolderCyclesSpec
     });
 
     [Fact]
-    public void Sees_what_a_Razor_component_uses() =>
+    public void Detects_the_dependencies_of_Razor_components() =>
         Assert.Contains(Compiled("Dcron.Ui"), use => (use.From, use.To) == ("Dcron.Ui.Pages", "Dcron.Ui.Parts"));
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class NodeConfigSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void Is_one_node_on_loopback_with_sqlite_when_nothing_is_said()
+    public void Defaults_to_a_single_node_on_loopback_with_SQLite()
     {
         var config = loading.Load();
 
@@ -23,7 +23,7 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Warns_of_an_arm_ahead_that_a_takeover_may_outlast() =>
+    public void Warns_if_arm_ahead_is_shorter_than_a_failover() =>
         Assert.Contains(
             "arm-ahead = 5s is shorter than a failover", Assert.Single(loading.Set("dcron.scheduler.arm-ahead=5s").Load().Warnings), StringComparison.Ordinal);
 
@@ -57,7 +57,7 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Tells_other_nodes_the_settings_that_must_be_alike_in_one_way_however_they_were_written()
+    public void Advertises_cluster_wide_settings_in_canonical_form()
     {
         var roles = loading.Set("dcron.limits.cluster=010", "dcron.scheduler.arm-ahead=20000ms").Load().Hocon.GetStringList("akka.cluster.roles");
 
@@ -71,7 +71,7 @@ public sealed class NodeConfigSpec : IDisposable
     [Theory]
     [InlineData("off", 2)]
     [InlineData("on", 0)]
-    public void Admits_newer_formats_unless_it_keeps_the_way_back(string keep, int formats) => Assert.Equal(
+    public void Advertises_newer_formats_unless_rollback_is_allowed(string keep, int formats) => Assert.Equal(
         formats,
         loading.Set($"dcron.cluster.keep-way-back={keep}").Load().Hocon.GetStringList("akka.cluster.roles")
             .Count(role => role is "setting:formats-2=on" or "setting:formats-3=on"));
@@ -89,7 +89,7 @@ public sealed class NodeConfigSpec : IDisposable
         Assert.Equal(value, loading.WithFile("own.conf", "dcron.cluster.alone = on\n" + text).Load().Given.Find(released)?.Text);
 
     [Fact]
-    public void Tells_as_an_executor_only_what_a_scheduler_must_know() =>
+    public void An_executor_advertises_only_the_settings_that_a_scheduler_needs() =>
         Assert.Equal(
             ["setting:dcron.executor.warrant=3s", "setting:formats-3=on", "setting:profiles=on"],
             loading.Set("akka.cluster.roles=executor", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053").Load().Hocon.GetStringList("akka.cluster.roles").Where(r => r.StartsWith("setting:", StringComparison.Ordinal)));
@@ -109,7 +109,7 @@ public sealed class NodeConfigSpec : IDisposable
     [InlineData("[\"akka.tcp://dcron@127.0.0.1:1\",\"akka.tcp://dcron@127.0.0.1:2\"]")]
     [InlineData("[akka.tcp://dcron@127.0.0.1:1, akka.tcp://dcron@127.0.0.1:2]")]
     [InlineData("akka.tcp://dcron@127.0.0.1:1,akka.tcp://dcron@127.0.0.1:2")]
-    public void Takes_a_list_in_each_form_a_shell_makes_easy(string seeds)
+    public void Accepts_a_list_with_or_without_brackets_and_quotes(string seeds)
     {
         var config = loading.Set($"akka.cluster.seed-nodes={seeds}").Load();
 
@@ -121,7 +121,7 @@ public sealed class NodeConfigSpec : IDisposable
     [InlineData("4051", "20s", 20)]
     [InlineData("4052", "20s", 3)]
     [InlineData("4052", "1s", 1)]
-    public void Is_patient_with_absent_seeds_only_on_the_node_that_may_form_a_cluster(string port, string timeout, int seconds)
+    public void Only_the_first_seed_node_uses_the_full_seed_node_timeout(string port, string timeout, int seconds)
     {
         var config = loading
             .Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4051,akka.tcp://dcron@127.0.0.1:4052", $"akka.remote.dot-netty.tcp.port={port}", $"akka.cluster.seed-node-timeout={timeout}")
@@ -131,7 +131,7 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Takes_the_environment_for_akka_too()
+    public void Reads_Akka_settings_from_environment_variables()
     {
         var config = loading.Environment("AKKA__REMOTE__DOT_NETTY__TCP__PORT", "5000").Environment("AKKA__CLUSTER__ROLES", "executor").Load();
 
@@ -140,13 +140,13 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Leaves_other_variables_alone() =>
+    public void Ignores_unrelated_environment_variables() =>
         Assert.Equal(8080, loading.Environment("DCRON_ENDPOINT", "http://x").Environment("PATH", "/bin").Load().Http.Port);
 
     [Theory]
     [InlineData("4053", "")]
     [InlineData("4054", "-4054")]
-    public void Names_the_node_after_its_machine_and_a_port_that_is_not_the_usual(string port, string suffix)
+    public void Names_the_node_after_its_host_and_any_non_default_port(string port, string suffix)
     {
         var name = loading.Set($"akka.remote.dot-netty.tcp.port={port}").Load().Name;
 
@@ -155,7 +155,7 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Takes_a_quoted_value_without_its_quotes()
+    public void Strips_the_quotes_from_a_quoted_value()
     {
         var config = loading.Config("postgresql.conf").Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=\"Host=h;Password=p;Database=d\"").Load();
 
@@ -166,11 +166,11 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
-    public void Needs_no_store_on_a_node_that_does_not_schedule() =>
+    public void Needs_no_store_without_the_scheduler_role() =>
         Assert.Equal(["executor"], loading.Config("executor.conf").Config("postgresql.conf").Set("dcron.cluster.alone=on").Load().Roles);
 
     [Fact]
-    public void Warns_of_an_akka_key_that_akka_does_not_list()
+    public void Warns_about_an_unknown_Akka_key()
     {
         var warning = Assert.Single(loading.Set("akka.cluster.gosip-interval=1s").Load().Warnings);
 

@@ -58,7 +58,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void The_host_after_a_handover_joins_with_the_roles_of_a_restarted_node_and_keeps_the_adjusted_store_settings()
+    public void A_rebuilt_host_has_the_reloaded_roles_and_keeps_adjusted_store_settings()
     {
         const string key = "akka.persistence.journal.sql.auto-initialize";
         var adjusted = started with { Hocon = ConfigurationFactory.ParseString($"{key} = adjusted").WithFallback(started.Hocon) };
@@ -72,7 +72,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Names_applied_and_pending_settings_without_their_values_until_the_restart()
+    public void Logs_applied_and_restart_pending_settings_without_their_values()
     {
         var host = BuildHost();
         const string edited = Start + "\ndcron.alerts.slack.url = \"http://127.0.0.1:1/SECRET\"\ndcron.http.port = 9\ndcron.scheduler.arm-ahead = 20s";
@@ -121,7 +121,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Publishes_a_rejection_also_after_a_handover_until_a_reload_succeeds()
+    public void Publishes_a_rejected_reload_across_host_rebuilds_until_a_reload_succeeds()
     {
         BuildHost();
         Reload(Start + "\ndcron.limits.cluster = \"password=SECRET\"");
@@ -149,7 +149,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Rejects_the_defaults_that_are_left_when_the_node_file_is_gone()
+    public void Rejects_a_reload_that_loses_the_cluster_ID_from_node_conf()
     {
         var joined = loading.Load();
         joined.Given.Set(TrustSettings.ClusterKey, "c1", "node.conf");
@@ -158,7 +158,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Keeps_the_tag_of_the_connectors_that_were_loaded_at_the_start()
+    public void Keeps_the_connector_tag_as_it_was_at_startup()
     {
         var loaded = started with { Tags = started.Tags.Add(ConnectorTag.Name, ConnectorTag.Value) };
 
@@ -178,7 +178,7 @@ public sealed class ReloadSpec : IDisposable
     }
 
     [Fact]
-    public void Passes_only_what_has_changed_to_the_actors()
+    public void Passes_only_changed_settings_to_the_actors()
     {
         var (actors, host) = (new ReloadedSettings(), BuildHost());
 

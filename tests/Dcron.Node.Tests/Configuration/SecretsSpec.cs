@@ -10,7 +10,7 @@ public sealed class SecretsSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void Prints_no_password_and_keeps_it_for_the_node()
+    public void Masks_passwords_when_printing_but_keeps_their_effective_values()
     {
         var config = loading.Config("postgresql.conf")
             .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=h;Username=u;Password=hunter2", "akka.remote.dot-netty.tcp.ssl.certificate.password=hunter2")
@@ -24,7 +24,7 @@ public sealed class SecretsSpec : IDisposable
     }
 
     [Fact]
-    public void Prints_a_configuration_that_reads_back()
+    public void The_printed_configuration_round_trips()
     {
         var printed = loading.Set("dcron.node.tags.dc=eu", "dcron.node.name=a").Load().Printed;
 
@@ -43,6 +43,6 @@ public sealed class SecretsSpec : IDisposable
     [InlineData("a.password", "", "")]
     [InlineData("a.url", "https://u:x@h/p", "https://u:***@h/p")]
     [InlineData("a.seed", "akka.tcp://dcron@h:4053", "akka.tcp://dcron@h:4053")]
-    public void Hides_what_is_secret_and_nothing_else(string path, string text, string shown) =>
+    public void Masks_only_secret_values(string path, string text, string shown) =>
         Assert.Equal(shown, Secrets.Hide(new Setting(path, text, null, "x")).Text, ignoreCase: true);
 }

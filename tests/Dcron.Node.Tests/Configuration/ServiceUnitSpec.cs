@@ -11,7 +11,7 @@ public sealed class ServiceUnitSpec
         .ToLookup(line => line.Split('=')[0], line => line.Split('=', 2)[1]);
 
     [Fact]
-    public void Keeps_the_node_when_the_kernel_kills_a_job_for_want_of_memory() => Assert.Equal(["continue"], Settings["OOMPolicy"]);
+    public void Keeps_the_node_running_when_a_job_is_OOM_killed() => Assert.Equal(["continue"], Settings["OOMPolicy"]);
 
     [Fact]
     public void Gives_the_node_its_cgroup_and_enough_file_descriptors()
@@ -23,10 +23,10 @@ public sealed class ServiceUnitSpec
     [Theory]
     [InlineData("remote-fs.target")]
     [InlineData("nss-user-lookup.target")]
-    public void Starts_after_what_jobs_need_at_boot(string target) => Assert.Contains(target, Settings["After"].SelectMany(line => line.Split(' ')));
+    public void Starts_after_the_boot_targets_that_jobs_need(string target) => Assert.Contains(target, Settings["After"].SelectMany(line => line.Split(' ')));
 
     [Fact]
-    public void Does_not_start_again_what_does_not_get_better_by_it()
+    public void Does_not_restart_after_a_usage_or_configuration_error()
     {
         var final = new[] { NodeExitCode.Usage, NodeExitCode.Configuration }.Select(code => ((int)code).ToString(CultureInfo.InvariantCulture));
 

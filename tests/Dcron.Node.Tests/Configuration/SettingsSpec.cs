@@ -17,7 +17,7 @@ public sealed class SettingsSpec
         select new Setting(path.Aggregate("", HoconPath.Append), isList ? null : text, isList ? [.. list] : null, "x");
 
     [Fact]
-    public void Writes_hocon_that_reads_back_the_same() =>
+    public void Settings_round_trip_through_HOCON() =>
         AnySetting.Array[0, 10].Seeded().Sample(written =>
         {
             var settings = new Settings();

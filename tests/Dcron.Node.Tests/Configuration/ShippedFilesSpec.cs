@@ -14,12 +14,12 @@ public sealed class ShippedFilesSpec
     public static TheoryData<string> Files => [.. Directory.GetFiles(HoconFile.ShippedFolder, "*.conf").Select(f => Path.GetFileName(f)).Order()];
 
     [Fact]
-    public void Are_shipped() =>
+    public void The_expected_configuration_files_are_shipped() =>
         Assert.Equal(["api.conf", "dcron.conf", "etcd-lease.conf", "etcd.conf", "executor.conf", "postgresql.conf", "scheduler.conf", "seed.conf", "single.conf"], Files.Select(f => f.Data));
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Set_only_akka_keys_that_akka_has(string file)
+    public void Shipped_files_set_only_known_Akka_keys(string file)
     {
         var akka = KnownKeys.OfAkka();
 
@@ -33,7 +33,7 @@ public sealed class ShippedFilesSpec
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Load_without_a_warning(string file)
+    public void Shipped_files_load_without_warnings(string file)
     {
         string[] options = ["akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053", "dcron.postgresql.connection-string=Host=h"];
 
@@ -41,7 +41,7 @@ public sealed class ShippedFilesSpec
     }
 
     [Fact]
-    public void Give_heartbeats_dedicated_threads()
+    public void Heartbeat_dispatchers_use_dedicated_threads()
     {
         var hocon = NodeConfig.Load([], [], new Hashtable()).Hocon;
 

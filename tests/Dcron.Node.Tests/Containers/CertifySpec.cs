@@ -11,7 +11,7 @@ public sealed class CertifySpec : IDisposable
     private string Folder => deployment.PathOf("certificates");
 
     [Fact]
-    public async Task Run_again_it_renews_with_the_same_authority_and_key()
+    public async Task A_second_run_renews_with_the_same_CA_and_key()
     {
         await deployment.CertifyAsync("scheduler-1");
         var before = (await deployment.Service("scheduler-1").LoadAsync()).Trust!;
@@ -24,7 +24,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public async Task Without_the_key_of_its_authority_it_makes_no_other()
+    public async Task Does_not_create_a_new_CA_when_the_CA_key_is_missing()
     {
         await deployment.CertifyAsync("a");
         File.Delete(Path.Combine(Folder, "authority.pem"));
@@ -34,7 +34,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public async Task Keys_are_for_any_account_only_within_a_folder_that_no_other_may_enter()
+    public async Task Node_keys_are_world_readable_only_inside_a_private_directory()
     {
         if (OperatingSystem.IsWindows()) return;
         await deployment.CertifyAsync("a");
@@ -52,7 +52,7 @@ public sealed class CertifySpec : IDisposable
     [InlineData("authority")]
     [InlineData("good-*")]
     [InlineData("--address=two words")]
-    public async Task One_wrong_name_and_nothing_is_written(string wrong)
+    public async Task Writes_nothing_if_any_name_is_invalid(string wrong)
     {
         Assert.Equal(NodeExitCode.Usage, (await Deployment.DcrondAsync(["certify", Folder, "good", wrong])).Code);
         Assert.False(Directory.Exists(Folder));
@@ -62,7 +62,7 @@ public sealed class CertifySpec : IDisposable
     [InlineData("dcron.node.name=scheduler-1", "which was issued to executor-*")]
     [InlineData("dcron.node.connection=auto", "only linked executors")]
     [InlineData("dcron.trust.nodes.\"executor-*\"=executor,api", "only linked executors")]
-    public async Task A_shared_certificate_is_for_linked_executors_of_its_name(string setting, string problem)
+    public async Task A_shared_certificate_is_valid_only_for_linked_executors_with_a_matching_name(string setting, string problem)
     {
         await deployment.CertifyAsync("executor-*");
 
@@ -72,7 +72,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public async Task A_shared_certificate_covers_no_name_with_other_roles_and_is_never_one_of_a_join()
+    public async Task A_wildcard_covers_no_node_with_other_roles_and_never_applies_to_joined_nodes()
     {
         await deployment.CertifyAsync("executor-*");
         var shared = (await deployment.Service("executor").LoadAsync("dcron.trust.nodes.executor-boss=api")).Trust!.Identity;
@@ -82,7 +82,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public async Task A_shared_certificate_names_no_server()
+    public async Task A_shared_certificate_contains_no_server_names()
     {
         await deployment.CertifyAsync("executor-*", "--address=cron.example.org");
         var shared = (await deployment.Service("executor").LoadAsync()).Trust!.Certificate;
@@ -91,7 +91,7 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
-    public void Of_a_shared_certificate_the_newest_is_listed_whoever_reports_last()
+    public void Lists_the_newest_shared_certificate_regardless_of_report_order()
     {
         var now = DateTimeOffset.UnixEpoch;
         var renewed = Note(Note(new TrustState(new ClusterTrust("own", 0, "", []), [], []), "old", 1), "new", 2);

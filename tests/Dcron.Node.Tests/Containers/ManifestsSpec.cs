@@ -12,7 +12,7 @@ namespace Dcron.Node.Tests.Containers;
 public sealed class ManifestsSpec
 {
     [Fact]
-    public async Task Pods_are_secured_nodes_with_the_ports_and_the_time_that_they_need()
+    public async Task Pods_are_secured_nodes_with_matching_ports_and_grace_periods()
     {
         using var deployment = new Deployment("kubernetes");
         await deployment.CertifyAsTheManualSaysAsync();
@@ -46,7 +46,7 @@ public sealed class ManifestsSpec
     }
 
     [Fact]
-    public void Services_lead_to_scheduler_nodes_and_executors_may_only_list_pods()
+    public void Services_select_scheduler_pods_and_executors_may_only_list_pods()
     {
         var (binding, role) = (All<V1RoleBinding>().Single(), All<V1Role>().Single());
 
@@ -57,7 +57,7 @@ public sealed class ManifestsSpec
     }
 
     [Fact]
-    public async Task Services_of_the_compose_file_are_secured_nodes_that_know_where_the_others_are()
+    public async Task Compose_services_are_secured_nodes_with_correct_seed_addresses()
     {
         using var deployment = new Deployment("compose");
         await deployment.CertifyAsync(Items(Compose["services"]["certify"]["command"]).Skip(2).Select(word => $"{word}"));
@@ -81,14 +81,14 @@ public sealed class ManifestsSpec
     }
 
     [Fact]
-    public void Both_name_the_image_of_this_version()
+    public void Kustomize_and_Compose_use_the_image_of_this_version()
     {
         Assert.Equal(Release.Version, $"{Kustomization["images"][0]["newTag"]}");
         Assert.Contains($"dcron:{Release.Version}}}", $"{Compose["services"]["executor"]["image"]}");
     }
 
     [Fact]
-    public void No_node_begins_a_cluster_by_what_Kubernetes_says()
+    public void Kubernetes_discovery_never_bootstraps_a_cluster()
     {
         using var api = new Loading().Set("dcron.cluster.kubernetes.selector=app=dcron", "akka.cluster.roles=api", "dcron.cluster.alone=on");
         using var onSqlite = new Loading().Config("scheduler.conf").Set("dcron.cluster.kubernetes.selector=app=dcron");

@@ -15,7 +15,7 @@ namespace Dcron.Node.Tests.Hosting;
 public sealed class StandaloneHostSpec
 {
     [Fact]
-    public async Task Serves_HTTPS_despite_a_damaged_trust_file_and_tells_the_cause_only_to_a_valid_token()
+    public async Task Serves_HTTPS_with_a_damaged_trust_file_and_reveals_the_cause_only_to_valid_tokens()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "crontabs are not watched on Windows");
         await using var machine = new TestMachine("payroll");

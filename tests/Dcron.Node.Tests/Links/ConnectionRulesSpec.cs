@@ -9,7 +9,7 @@ public sealed class ConnectionRulesSpec
     [InlineData("akka.cluster.roles=executor,api", "a role other than executor")]
     [InlineData("akka.remote.dot-netty.tcp.port=4054", "is a seed node")]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "Akka's own transport or TLS")]
-    public void A_node_that_has_to_be_a_member_starts_as_before_and_refuses_to_be_linked(string setting, string why)
+    public void A_node_that_must_be_a_member_loads_but_rejects_link_mode(string setting, string why)
     {
         using var loading = new Loading().Config("executor.conf").Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
         Assert.Contains(why, ConnectionRules.WhyMember(loading.Load().Given));
@@ -19,7 +19,7 @@ public sealed class ConnectionRulesSpec
     [Theory]
     [InlineData("off", true)]
     [InlineData("on", false)]
-    public void A_scheduler_node_keeps_the_TLS_of_Akka_rather_than_take_links(string tls, bool takes)
+    public void A_scheduler_node_with_Akka_TLS_does_not_accept_links(string tls, bool takes)
     {
         using var loading = new Loading().Set($"akka.remote.dot-netty.tcp.enable-ssl={tls}");
         Assert.Equal(takes, DcronSettings.From(loading.Load().Hocon).TakesLinks);

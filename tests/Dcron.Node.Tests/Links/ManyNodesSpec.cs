@@ -29,7 +29,7 @@ public sealed class ManyNodesSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Counts_them_together_by_a_tag()
+    public async Task Counts_nodes_grouped_by_a_tag()
     {
         Client.Nodes = Client.Nodes.AddRange(Many);
         var groups = (await Host.GetAsync("/api/node-groups?by=dc")).Json.GetProperty("items").EnumerateArray();

@@ -15,7 +15,7 @@ public sealed partial class CommandsInPagesSpec
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
 
     [Fact]
-    public void Every_call_of_dcron_in_an_example_is_a_good_one()
+    public void Every_dcron_command_in_an_example_parses()
     {
         var calls = (
             from page in Page.All
@@ -32,7 +32,7 @@ public sealed partial class CommandsInPagesSpec
 
     /// <summary>Checks names only, because inline commands may omit required arguments or use placeholders such as NAME.</summary>
     [Fact]
-    public void Every_command_and_option_of_dcron_that_is_named_is_there() => Page.AssertNone(
+    public void Every_dcron_command_and_option_in_the_text_exists() => Page.AssertNone(
         from page in Page.All
         from code in page.Codes
         from call in code.Split(" | ")
@@ -40,7 +40,7 @@ public sealed partial class CommandsInPagesSpec
         select $"{page}: {code}");
 
     [Fact]
-    public void Every_verb_of_the_build_is_there()
+    public void Every_documented_build_verb_exists()
     {
         var verbs = BuildVerb().Match(File.ReadAllText(Repository.PathOf("build.sh"))).Groups["verbs"].Value.Split(" | ");
 

@@ -18,11 +18,11 @@ public sealed partial class HttpApiPageSpec : ApiSpec
         Assert.Equal(typeof(ProblemKind).GetFields().Count(field => field.FieldType == typeof(ProblemKind)), ProblemKind.All.Count);
 
     [Fact]
-    public void Tells_of_every_type_of_event() => Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
+    public void Documents_every_event_type() => Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
     /// <summary>The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in docs/internals/contributing.md.</summary>
     [Fact]
-    public void Has_beside_it_a_description_of_every_endpoint()
+    public void Every_API_endpoint_has_a_description()
     {
         var undescribed = Host.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .Where(endpoint => EndpointsPage.PathOf(endpoint).StartsWith("/api/", StringComparison.Ordinal))
@@ -33,7 +33,7 @@ public sealed partial class HttpApiPageSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Gives_documents_that_are_accepted()
+    public async Task The_API_accepts_the_example_job_documents()
     {
         var bodies = Put().Matches(Text);
 

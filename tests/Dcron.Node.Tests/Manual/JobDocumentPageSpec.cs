@@ -15,7 +15,7 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
     [InlineData("Commands", "ShellWork")]
     [InlineData("HTTP requests", "HttpWork")]
     [InlineData("Output destinations", "JobDocument.properties.copyOutput.items")]
-    public void Has_every_field_with_its_default(string heading, string schema)
+    public void Documents_every_field_with_its_default(string heading, string schema)
     {
         var section = Fields.Text.Split($"\n## {heading}\n")[1].Split("\n## ")[0];
         var told = Row().Matches(section).ToList();
@@ -28,7 +28,7 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Gives_documents_that_are_accepted()
+    public async Task The_API_accepts_the_example_job_documents()
     {
         var documents = Fields.Blocks.Where(block => block.Language == "yaml").SelectMany(block => JobFile.Parse(block.Text, "page.yaml")).ToList();
 

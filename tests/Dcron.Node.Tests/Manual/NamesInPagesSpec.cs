@@ -11,7 +11,7 @@ public sealed partial class NamesInPagesSpec
     private static readonly HashSet<string> FileNames = [.. Folders.SelectMany(folder => Page.Files(folder, "*")).Select(file => Path.GetFileName(file)!)];
 
     [Fact]
-    public void Every_relative_link_leads_somewhere() => Page.AssertNone(
+    public void Every_relative_link_resolves() => Page.AssertNone(
         from page in Page.All
         from target in page.Targets
         where !target.Contains("://", StringComparison.Ordinal)
@@ -21,21 +21,21 @@ public sealed partial class NamesInPagesSpec
         select $"{page}: {target}");
 
     [Fact]
-    public void Every_file_and_folder_is_there() => Page.AssertNone(
+    public void Every_mentioned_file_and_directory_exists() => Page.AssertNone(
         from page in Page.All
         from code in page.Codes
         where (InRepository().IsMatch(code) && !Exists(code)) || (SourceFile().IsMatch(code) && !FileNames.Contains(code))
         select $"{page}: {code}");
 
     [Fact]
-    public void Every_spec_is_there() => Page.AssertNone(
+    public void Every_mentioned_spec_exists() => Page.AssertNone(
         from page in Page.All
         from code in page.Codes
         where Spec().IsMatch(code) && !FileNames.Contains(code + ".cs")
         select $"{page}: {code}");
 
     [Fact]
-    public void Every_setting_is_there()
+    public void Every_mentioned_setting_exists()
     {
         var settings = ConfigLayers.References().Select(setting => setting.Path).Concat(Hocon.Settings.Aliases.Keys).ToList();
 

@@ -29,7 +29,7 @@ public sealed class SystemdServiceSpec : IDisposable
     [Theory]
     [InlineData("active", "unmask crond.service, start crond.service")]
     [InlineData("inactive", "unmask crond.service")]
-    public async Task Stops_cron_last_and_gives_everything_back(string state, string restoring)
+    public async Task Install_stops_cron_last_and_uninstall_restores_everything(string state, string restoring)
     {
         machine.Units["cron.service"] = machine.Units["crond.service"] = $"Id=crond.service\nLoadState=loaded\nActiveState={state}";
         var before = Entries();
