@@ -3,12 +3,9 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// Collects the <see cref="JobSummary"/> of every job. A store first notes each attempt from its index, in any order, and then adds the executions
-/// of <see cref="Wanted"/>. Not thread-safe.
-/// </summary>
-/// <param name="after">Due times after this one count.</param>
-/// <param name="maxOthers">So many due times other than successes, and skips, are held in memory. Jobs with further ones are omitted.</param>
+/// <summary>Collects the <see cref="JobSummary"/> of every job. A store first records each attempt from its index, in any order, and then adds the executions that <see cref="Wanted"/> lists. Not thread-safe.</summary>
+/// <param name="after">The exclusive start of the range of due times.</param>
+/// <param name="maxOthers">The maximum number of skips and other non-success due times to hold in memory. Jobs that exceed it are omitted.</param>
 public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through, int maxOthers = 200_000)
 {
     private readonly Dictionary<string, Collected>.AlternateLookup<ReadOnlySpan<char>> jobs =
@@ -21,14 +18,14 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
 
     public DateTimeOffset Through => through;
 
-    /// <summary>The due times whose executions have to be read in full, each named by its scheduled execution.</summary>
+    /// <summary>The due times whose executions must be read in full, as scheduled execution IDs.</summary>
     public List<ExecutionId> Wanted() =>
         [.. wanted.Where(one => !one.Job.IsOmitted).Select(one => ExecutionId.Scheduled(one.Job.Id, DateTimeOffset.FromUnixTimeSeconds(one.Due)))];
 
-    /// <summary>Notes an attempt that succeeded, of an execution without a suffix.</summary>
+    /// <summary>Records a successful attempt of an execution without a suffix.</summary>
     public void NoteSuccess(ReadOnlySpan<char> job, long due) => Find(job).Add(due);
 
-    /// <summary>Notes any other attempt.</summary>
+    /// <summary>Records any attempt that <see cref="NoteSuccess"/> does not cover.</summary>
     public void NoteOther(ReadOnlySpan<char> job, long due)
     {
         var found = Find(job);
@@ -53,13 +50,13 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
         if (skip.Through > after && skip.After < through && Find(skip.Job.Value) is var job && HasRoom(job)) (job.Skips ??= []).Add(skip);
     }
 
-    /// <summary>Notes how far a job is trimmed. A mark before the range is ignored.</summary>
+    /// <summary>Records a job's retention cutoff. A cutoff before the range is ignored.</summary>
     public void NoteTrimmed(string job, DateTimeOffset trimmed)
     {
         if (trimmed > after && Find(job) is var found) found.Trimmed = Instants.Latest(found.Trimmed, trimmed);
     }
 
-    /// <summary>In no particular order.</summary>
+    /// <summary>Returns the summaries in no particular order.</summary>
     public ImmutableArray<JobSummary> Build()
     {
         var built = ImmutableArray.CreateBuilder<JobSummary>(jobs.Dictionary.Count);
@@ -73,7 +70,7 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
         return !job.IsOmitted;
     }
 
-    // Jobs that are due together come in the same order each time, which spares most lookups in a table that fits no CPU cache.
+    // Jobs that are due together arrive in the same order each time. Predicting the next one avoids most cache-missing dictionary lookups.
     private Collected Find(ReadOnlySpan<char> name)
     {
         if (previous?.Successor is { } likely && name.SequenceEqual(likely.Id.Value)) return previous = likely;

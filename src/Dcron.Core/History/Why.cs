@@ -8,18 +8,18 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.History;
 
-/// <summary>Says in sentences why a job would not run now, and why nothing was due at an instant. Pure.</summary>
+/// <summary>Explains why a job would not run now, and why nothing was due at a given instant.</summary>
 public static class Why
 {
-    /// <summary>How many of the latest due times are told where nothing else is asked for.</summary>
+    /// <summary>The number of recent due times to show by default.</summary>
     public const int Latest = 20;
 
     private static readonly TimeSpan Furthest = TimeSpan.FromDays(4 * 366);
 
-    /// <summary>The time that has to be looked at to answer: after the first instant and through the second.</summary>
+    /// <summary>The time range to read for a question, with an exclusive start and an inclusive end.</summary>
     public static (DateTimeOffset After, DateTimeOffset Through) RangeOf(JobView job, WhyQuestion question, DateTimeOffset now)
     {
-        // The due times of a quarantined job cannot be asked for.
+        // The schedule of a quarantined job is not safe to evaluate.
         if (job.Fault is not null) return (question.From ?? (question.At ?? question.To ?? now).AddDays(-1), question.At?.AddDays(1) ?? question.To ?? now);
         if (question.At is not { } at)
             return question.From is { } from ? (from.AddTicks(-1), question.To ?? now) : (AfterLatest(job, question.To ?? now, Latest), question.To ?? now);
@@ -29,9 +29,9 @@ public static class Why
         return (AfterLatest(job, at, 1), next is { } due && due - at < Furthest ? due : at.AddHours(1));
     }
 
-    /// <summary>What keeps the job from running now.</summary>
-    /// <param name="placeOf">The place in the queue for slots of an execution that waits there; null: it does not.</param>
-    /// <param name="lost">Jobs that it runs after and that do not exist.</param>
+    /// <summary>The reasons that keep the job from running now, one sentence each.</summary>
+    /// <param name="placeOf">Returns an execution's position in the queue for slots, or null if it is not queued.</param>
+    /// <param name="lost">The upstream jobs that do not exist.</param>
     public static ImmutableArray<string> NotNow(JobView job, CandidateHistory candidates, Func<ExecutionId, int?> placeOf, DateTimeOffset now,
         params ImmutableArray<JobId> lost)
     {
@@ -61,7 +61,7 @@ public static class Why
         return said.ToImmutable();
     }
 
-    /// <summary>Why nothing was due at an instant; empty: something was.</summary>
+    /// <summary>Why nothing was due at an instant. Empty if something was due.</summary>
     public static ImmutableArray<string> NothingDue(JobView job, ImmutableArray<AccountingEntry> entries, DateTimeOffset at)
     {
         if (entries.Any(e => Second(e.Due) == Second(at))) return [];
@@ -76,7 +76,7 @@ public static class Why
         return said.ToImmutable();
     }
 
-    /// <summary>The entries that answer a question about an instant: the due time itself, or those on either side of it.</summary>
+    /// <summary>The entries at an instant or, if there are none, the nearest one on each side.</summary>
     public static ImmutableArray<AccountingEntry> Nearest(ImmutableArray<AccountingEntry> entries, DateTimeOffset at)
     {
         if (entries.Where(e => Second(e.Due) == Second(at)).ToImmutableArray() is { IsEmpty: false } exact) return exact;
@@ -178,7 +178,7 @@ public static class Why
         return "It is held by a label pause. Run 'dcron cluster show' to list the pauses.";
     }
 
-    // Just before the due time that is the n-th from the end; where there are fewer, as far back as the job goes.
+    // Returns the instant just before the last `count` due times. If there are fewer, the search stops at the job's creation.
     private static DateTimeOffset AfterLatest(JobView job, DateTimeOffset through, int count)
     {
         for (var step = TimeSpan.FromMinutes(1); ; step *= 4)

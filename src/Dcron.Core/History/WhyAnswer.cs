@@ -3,18 +3,18 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.History;
 
-/// <summary>Why a job ran, or did not: the answer to an operator.</summary>
-/// <param name="Next">The next due time that runs; null: none is known.</param>
-/// <param name="Now">What would keep the job from running if it were due now, a sentence each; empty: nothing.</param>
-/// <param name="Entries">The due times that were asked for, oldest first.</param>
+/// <summary>The explanation of why a job did or did not run.</summary>
+/// <param name="Next">The next due time that will run, or null if none is known.</param>
+/// <param name="Now">The reasons that would keep the job from running now, one sentence each.</param>
+/// <param name="Entries">The requested due times, oldest first.</param>
 public sealed record WhyAnswer(JobView Job, DateTimeOffset? Next, ImmutableArray<string> Now, ImmutableArray<AccountingEntry> Entries)
 {
-    /// <summary>The instant that was asked about; null: none was.</summary>
+    /// <summary>The instant in the question, if it had one.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>Why nothing was due then, a sentence each; empty where something was, or no instant was asked about.</summary>
+    /// <summary>Why nothing was due at <see cref="At"/>, one sentence each. Empty if something was due or no instant was given.</summary>
     public ImmutableArray<string> NothingDue { get; init; } = [];
 }
 
-/// <summary>What is asked: about one instant, about a time, or, with neither, about the latest due times.</summary>
+/// <summary>A question about one instant or a time range. With neither, it is about the latest due times.</summary>
 public sealed record WhyQuestion(DateTimeOffset? At, DateTimeOffset? From, DateTimeOffset? To);

@@ -3,56 +3,56 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Identity;
 
-/// <summary>How a caller has shown who they are. The numbers are a wire contract.</summary>
+/// <summary>How a caller authenticated. The values are a wire contract.</summary>
 public enum CallerKind
 {
-    /// <summary>Nobody is asked on this node.</summary>
+    /// <summary>Authentication is disabled on this node.</summary>
     Anonymous = 1,
 
-    /// <summary>By an API token.</summary>
+    /// <summary>An API token.</summary>
     Token = 2,
 
-    /// <summary>By signing in at a provider.</summary>
+    /// <summary>A sign-in through the identity provider.</summary>
     Person = 3,
 
-    /// <summary>By a JWT of that provider.</summary>
+    /// <summary>A JWT from the identity provider.</summary>
     Machine = 4,
 
     Certificate = 5,
 }
 
-/// <summary>Who is asking.</summary>
-/// <param name="Labels">The role holds for the jobs that have all of these; none: for all jobs.</param>
+/// <summary>The identity and permissions of a request's sender.</summary>
+/// <param name="Labels">Restricts the role to jobs that have all of these labels. Empty for all jobs.</param>
 public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableArray<JobLabel> Labels)
 {
-    /// <summary>Whoever asks where nobody is asked who they are.</summary>
+    /// <summary>The caller of every request when authentication is disabled.</summary>
     public static readonly Caller Anybody = new(CallerKind.Anonymous, "anonymous", Role.Administrator, []);
 
-    /// <summary>What never names another, as a name may. Tokens of the same subject are the caller's own.</summary>
+    /// <summary>A unique identifier, unlike the name, which may be reused. The caller owns the tokens with the same subject.</summary>
     public string Subject { get; init; } = $"{Kind}:{Name}";
 
-    /// <summary>Of the API token or the session that was shown; null: none was.</summary>
+    /// <summary>The ID of the presented API token or session, if any.</summary>
     public string? TokenId { get; init; }
 
-    /// <summary>When what was shown stops counting; null: never.</summary>
+    /// <summary>When the presented credential expires, or null if it never does.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
     public bool IsLimited => !Labels.IsEmpty;
 
-    /// <summary>Such as <c>editor of jobs with team=web</c>.</summary>
+    /// <summary>The role and its scope, such as <c>editor of jobs with team=web</c>.</summary>
     public string Standing => IsLimited ? $"{Role.Word()} of jobs with {string.Join(" and ", Labels)}" : Role.Word();
 
     public bool May(Right right) => Rights.Table[right] is var rule && Role >= rule.From && !(rule.WholeCluster && IsLimited);
 
     public bool Covers(JobDefinition job) => Labels.All(label => label.IsOn(job));
 
-    /// <summary>Whether every job that has all of these labels is the caller's.</summary>
+    /// <summary>Whether every job that has all of these labels is in the caller's scope.</summary>
     public bool Covers(ImmutableArray<JobLabel> labels) => Labels.All(labels.Contains);
 
-    /// <summary>Whether the other may do nothing that this one may not.</summary>
+    /// <summary>Whether this caller has at least the other's role and scope.</summary>
     public bool Covers(Caller other) => Role >= other.Role && Covers(other.Labels);
 
-    /// <summary>Why the caller does not have the right.</summary>
+    /// <summary>The error message for a caller who lacks the right.</summary>
     public string WhyNot(Right right) =>
         $"'{Name}' has the role {Standing} and may not {Rights.Table[right].What}. Required role: {Rights.Table[right].Least}. Ask an administrator.";
 }

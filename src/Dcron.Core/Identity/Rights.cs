@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Dcron.Core.Identity;
 
-/// <summary>What a route, a command or a method of the client asks of its caller. <see cref="Rights.Table"/> says who has it.</summary>
+/// <summary>A permission that a route, command or client method requires. <see cref="Rights.Table"/> maps it to roles.</summary>
 public enum Right
 {
     See = 1,
@@ -15,15 +15,15 @@ public enum Right
     Administer = 8,
 }
 
-/// <param name="From">The least role that has the right.</param>
-/// <param name="WholeCluster">It is about all jobs, so nobody has it who is limited to labels.</param>
-/// <param name="What">Goes on after "may".</param>
+/// <param name="From">The lowest role that has the right.</param>
+/// <param name="WholeCluster">Whether the right concerns all jobs, which excludes callers who are limited to labels.</param>
+/// <param name="What">The permitted actions, phrased to follow "may".</param>
 public sealed record RightRule(Role From, bool WholeCluster, string What)
 {
     public string Least => From.Word() + (WholeCluster ? ", not limited to labels" : "");
 }
 
-/// <summary>Who may do what. Nothing else in Dcron says what a role means.</summary>
+/// <summary>The only definition of what each role may do.</summary>
 public static class Rights
 {
     public static readonly FrozenDictionary<Right, RightRule> Table = new Dictionary<Right, RightRule>

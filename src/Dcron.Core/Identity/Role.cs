@@ -1,6 +1,6 @@
 namespace Dcron.Core.Identity;
 
-/// <summary>Each may do all that those before it may. The numbers are a wire contract.</summary>
+/// <summary>Each role includes the rights of those before it. The values are a wire contract.</summary>
 public enum Role
 {
     Viewer = 1,
@@ -9,13 +9,13 @@ public enum Role
     Administrator = 4,
 }
 
-/// <summary>Roles as people write them.</summary>
+/// <summary>Converts roles to and from their lower-case names.</summary>
 public static class RoleWords
 {
     public static readonly IReadOnlyList<string> All = [.. Enum.GetValues<Role>().Select(Word)];
 
     public static string Word(this Role role) => role.ToString().ToLowerInvariant();
 
-    /// <summary>Null: it is the name of no role.</summary>
+    /// <summary>Null if the name is not a role.</summary>
     public static Role? Read(string word) => All.Contains(word) ? Enum.Parse<Role>(word, ignoreCase: true) : null;
 }

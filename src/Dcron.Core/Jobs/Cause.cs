@@ -1,22 +1,19 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>Why a job did not run for a due time, as it is told to all that comes after it: the first thing that went another way, however far up the chain.</summary>
+/// <summary>Why a job did not run for a due time: the root cause, however far upstream. It is passed on to all dependent jobs.</summary>
 /// <param name="Text">Such as <c>'transform' failed</c>.</param>
 public sealed record Cause(string Text)
 {
-    /// <summary>Something of the chain has run for this due time.</summary>
+    /// <summary>Whether any job of the workflow ran for this due time.</summary>
     public bool Ran { get; init; }
 
-    /// <summary>
-    /// Somebody has ordered it, by a calendar, a pause, an edit, or there was nothing to do. Such a due time is accounted for and stands in no
-    /// list of executions, as one that a schedule skips.
-    /// </summary>
+    /// <summary>Whether the skip is intentional: caused by a calendar, a pause or an edit, or there was nothing to do. Such a due time is accounted for, but not listed as an execution.</summary>
     public bool Expected { get; init; }
 
-    /// <summary>An execution of a parent ended in a way that the job does not run after.</summary>
+    /// <summary>An upstream job ended with an outcome that does not trigger this job.</summary>
     public static Cause Of(JobId parent, Outcome outcome) => new($"'{parent}' {Verb(outcome)}") { Ran = true, Expected = outcome == Outcome.Succeeded };
 
-    /// <summary>The job itself could not run, for a reason of its own.</summary>
+    /// <summary>The job was skipped for a reason of its own, not because of an upstream job.</summary>
     public static Cause Skipped(JobId job, string reason) => new($"'{job}' was skipped{(reason.Length > 0 ? $" ({reason})" : "")}");
 
     private static string Verb(Outcome outcome) => outcome switch

@@ -2,7 +2,7 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>How the attempts of a job have ended since it was created. Cancelled and skipped ones count as neither.</summary>
+/// <summary>The results of a job's attempts since its creation. Cancelled and skipped attempts are not counted.</summary>
 /// <param name="Failed">Failed, timed out or lost.</param>
 public sealed record Counters(long Succeeded, long Failed, DateTimeOffset? LastSuccess, DateTimeOffset? LastFailure)
 {
@@ -20,8 +20,8 @@ public sealed record Counters(long Succeeded, long Failed, DateTimeOffset? LastS
 }
 
 /// <summary>How long the attempts of a job took.</summary>
-/// <param name="Last">Of the latest one that succeeded, failed or timed out; null: none is known.</param>
-/// <param name="Longest">Among the successes.</param>
+/// <param name="Last">The duration of the latest attempt that succeeded, failed or timed out. Null if none is known.</param>
+/// <param name="Longest">The duration of the longest successful attempt.</param>
 /// <param name="Samples">The successes that were measured. Release 0.2.0 counted successes without their duration.</param>
 public readonly record struct Durations(TimeSpan? Last, TimeSpan Longest, long Samples)
 {

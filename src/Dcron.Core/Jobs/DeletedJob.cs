@@ -4,25 +4,25 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A deleted job as it lies in the trash, to be brought back.</summary>
+/// <summary>A deleted job in the trash, from which it can be restored.</summary>
 /// <param name="At">When it was deleted.</param>
-/// <param name="Pause">Its own pause; null: it had none.</param>
-/// <param name="Definitions">What it was defined as, the last one first.</param>
+/// <param name="Pause">The job's own pause, if it had one.</param>
+/// <param name="Definitions">The job's definitions, latest first.</param>
 public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, ImmutableArray<EarlierDefinition> Definitions)
 {
-    /// <summary>By the settings of the scheduler that tells of it; null: that is of a release which has none, and keeps it a week.</summary>
+    /// <summary>The trash retention of the scheduler that reported the job. Null for an older release, which always keeps jobs for a week.</summary>
     public TimeSpan? KeptFor { get; init; }
 
-    /// <summary>Null: it never ran.</summary>
+    /// <summary>Null if the job never ran.</summary>
     public TrackRecord? Record { get; init; }
 
     /// <summary>Earlier deleted jobs with this name and other labels, latest first. They may be another team's.</summary>
     public ImmutableArray<DeletedJob> Predecessors { get; init; } = [];
 
-    /// <summary>After this it is gone for good; where very many are deleted, the oldest go earlier.</summary>
+    /// <summary>When the job is purged. If very many jobs are deleted, the oldest are purged earlier.</summary>
     public DateTimeOffset KeptUntil => At + (KeptFor ?? TimeSpan.FromDays(7));
 
-    /// <summary>What it takes to keep it, nearly all of it documents.</summary>
+    /// <summary>The estimated storage size, which is mostly documents.</summary>
     public int Bytes =>
         200 + Definitions.Sum(d => d.Document.Length) + (Record?.Last.Sum(last => 50 + last.Reason.Length) ?? 0) + Predecessors.Sum(job => job.Bytes);
 
@@ -47,7 +47,7 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
         };
 }
 
-/// <summary>How the runs of a job have ended, as its <see cref="JobState"/> had it.</summary>
+/// <summary>A job's run statistics, copied from its <see cref="JobState"/>.</summary>
 public sealed record TrackRecord(Counters Counters, ImmutableArray<LastOutcome> Last, RecentOutcomes Recent)
 {
     public int ConsecutiveFailures { get; init; } = FailureStreak.Of(Last, Recent);

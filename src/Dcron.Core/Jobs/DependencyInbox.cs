@@ -3,22 +3,22 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>What a job that runs after others durably knows of them.</summary>
-/// <param name="Joins">Due times for which a parent has ended and another has not, or for which the job is still to run. Oldest due time first, as all of these.</param>
-/// <param name="Heard">Up to where each parent has been heard.</param>
-/// <param name="Floor">A due time up to here that no join stands for is over: it was settled, and its join is forgotten.</param>
-/// <param name="PlannedThrough">The latest due time that the job ran for after its parents.</param>
+/// <summary>A dependent job's persisted state about the results of its upstream jobs.</summary>
+/// <param name="Joins">The due times that still wait for an upstream result or for the job to run, oldest first.</param>
+/// <param name="Heard">The last result received from each upstream job.</param>
+/// <param name="Floor">Due times up to this one that have no join are settled, and their joins were dropped.</param>
+/// <param name="PlannedThrough">The latest due time for which upstream results triggered the job.</param>
 public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<ParentOffset> Heard, DateTimeOffset Floor, DateTimeOffset PlannedThrough)
 {
-    /// <summary>At most this many joins are remembered; the oldest gives way.</summary>
+    /// <summary>The maximum number of joins. The oldest is evicted first.</summary>
     public const int MaxJoins = 100;
 
-    /// <summary>At most this many due times that were skipped can be brought back; the oldest gives way.</summary>
+    /// <summary>The maximum number of skipped due times that can be revived. The oldest is evicted first.</summary>
     public const int MaxMissed = 50;
 
     public static readonly DependencyInbox None = new([], [], DateTimeOffset.MinValue, DateTimeOffset.MinValue);
 
-    /// <summary>Due times for which the job was skipped: when somebody runs a parent again for one of them, the job runs for it too.</summary>
+    /// <summary>The due times for which the job was skipped, oldest first. If an upstream job is rerun for one of them, this job runs too.</summary>
     public ImmutableArray<Join> Missed { get; init; } = [];
 
     public Join? Find(DateTimeOffset due, string suffix) => Find(Joins, due, suffix);
@@ -32,11 +32,11 @@ public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<
         return null;
     }
 
-    /// <summary>Whether nothing new can begin for a due time: it is over, or it would be the first to give way.</summary>
+    /// <summary>Whether no join can be created for a due time, because it is settled or would be evicted at once.</summary>
     public bool IsTooLate(DateTimeOffset due, string suffix) =>
         Find(due, suffix) is null && (due <= Floor || (Joins.Length >= MaxJoins && !Joins[0].IsBefore(due, suffix)));
 
-    /// <summary>Whether an end with this number has been heard before.</summary>
+    /// <summary>Whether the upstream result with this number was already received.</summary>
     public bool HasHeard(JobId parent, long epoch, long number)
     {
         foreach (var heard in Heard)
@@ -45,41 +45,41 @@ public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<
     }
 }
 
-/// <summary>The parents' executions of one due time (and one suffix, where a person's run or a backfill began the chain).</summary>
-/// <param name="At">When the latest of them was heard.</param>
-/// <param name="Settled">The job has run for it, or it was skipped; kept so that a parent that ends later starts nothing.</param>
+/// <summary>The upstream results for one due time. The suffix identifies a workflow that a manual run or backfill started.</summary>
+/// <param name="At">When the latest result was received.</param>
+/// <param name="Settled">Whether the job has run or was skipped. A settled join is kept so that a late upstream result starts nothing.</param>
 public sealed record Join(DateTimeOffset Due, string Suffix, DateTimeOffset At, bool Settled, ImmutableArray<ParentEnd> Ends)
 {
-    /// <summary>It was skipped before, and what comes after the job has heard so.</summary>
+    /// <summary>Whether the due time was skipped before, and dependent jobs were already notified of that.</summary>
     public bool Again { get; init; }
 
-    /// <summary>The inputs that the parents have passed on; null: none.</summary>
+    /// <summary>The inputs passed on by upstream jobs, if any.</summary>
     public RunOverrides? Inputs { get; init; }
 
-    /// <summary>The same once a parent has said how it ended, for the first time or anew.</summary>
+    /// <summary>Adds or replaces an upstream job's result.</summary>
     internal Join With(ParentEnd end, DateTimeOffset at) => this with { At = at, Ends = Ends.RemoveAll(e => e.Parent == end.Parent).Add(end) };
 
-    /// <summary>Since when it may run, as far as time goes: not before its due time, also where a parent ended before that.</summary>
+    /// <summary>The earliest start: the time of the latest result, but not before the due time.</summary>
     public DateTimeOffset ReadyAt => Instants.Later(At, Due);
 
     public bool Is(DateTimeOffset due, string suffix) => Due == due && Suffix == suffix;
 
-    /// <summary>The order in which joins are kept, and give way.</summary>
+    /// <summary>Defines the order in which joins are stored and evicted.</summary>
     public bool IsBefore(DateTimeOffset due, string suffix) => Due != due ? Due < due : string.CompareOrdinal(Suffix, suffix) < 0;
 }
 
 public readonly record struct ParentEnd(JobId Parent, Outcome Outcome)
 {
-    /// <summary>Why it was skipped; null: it was not, or that is not known.</summary>
+    /// <summary>Why the upstream job was skipped. Null if it was not, or the cause is unknown.</summary>
     public Cause? Cause { get; init; }
 
-    /// <summary>It has not said so itself: it was found to have nothing to say. One that is paused may yet tell that it was skipped.</summary>
+    /// <summary>Whether the result was inferred because the upstream job had none to report. A paused job may still report a skip later.</summary>
     public bool Silent { get; init; }
 
-    /// <summary>Whether it, or something before it, has run.</summary>
+    /// <summary>Whether the upstream job, or one of its own upstream jobs, ran.</summary>
     public bool Ran => Outcome != Outcome.Skipped || Cause is { Ran: true };
 }
 
-/// <param name="Epoch">A parent that was deleted and made anew counts its ends in another epoch.</param>
-/// <param name="Number">Of the last of its ends that was heard.</param>
+/// <param name="Epoch">Changes when the upstream job is deleted and recreated, which restarts its numbering.</param>
+/// <param name="Number">The sequence number of the last result received.</param>
 public sealed record ParentOffset(JobId Parent, long Epoch, long Number);

@@ -4,22 +4,22 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>How many due times are to come in each step of a time, by the schedules as they are now.</summary>
-/// <param name="Counts">One for each step.</param>
-/// <param name="JobsLeftOut">So many jobs are not in it at all, since with them there would have been more than <see cref="MaxDueTimes"/> to look at.</param>
+/// <summary>The number of upcoming due times in each step of a period, based on the current schedules.</summary>
+/// <param name="Counts">One count per step.</param>
+/// <param name="JobsLeftOut">The number of jobs omitted because they would exceed <see cref="MaxDueTimes"/>.</param>
 public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
 {
-    /// <summary>Jobs that are due together all the time are looked at once.</summary>
+    /// <summary>The maximum number of due times to examine. Jobs with identical due times count only once.</summary>
     public const int MaxDueTimes = 1_000_000;
 
-    // Of a job that calendars exclude day after day, in search of its first due time.
+    // The number of excluded days or windows to skip in search of a job's first due time.
     private const int MaxStretches = 1000;
 
-    /// <summary>Due times that a calendar excludes do not count, nor do those of jobs that are paused meanwhile.</summary>
-    /// <param name="jobs">Under the calendars that apply to them; see <see cref="JobDefinition.Bind"/>.</param>
-    /// <param name="from">Where the first step begins.</param>
-    /// <param name="now">What was due by then is no plan any more.</param>
-    /// <exception cref="OperationCanceledException">Nobody wants it any more.</exception>
+    /// <summary>Counts the due times, except those that a calendar or a pause excludes.</summary>
+    /// <param name="jobs">The jobs, bound to their calendars with <see cref="JobDefinition.Bind"/>.</param>
+    /// <param name="from">The start of the first step.</param>
+    /// <param name="now">Due times up to this instant are not counted.</param>
+    /// <exception cref="OperationCanceledException">The caller cancelled the computation.</exception>
     public static DuePlan Of(
         IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, TimeSpan step, int steps, DateTimeOffset now, int most = MaxDueTimes, CancellationToken cancel = default)
     {
@@ -49,7 +49,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
                 continue;
             }
 
-            // The same text in the same zone: they part only where 'H' means another time for each, and then already here.
+            // Jobs with the same schedule and zone differ only through 'H', which already shows in the first due time.
             var key = (job.Schedule, job.ExpiresAt, first);
             together[key] = (job, together.TryGetValue(key, out var others) ? others.Count + 1 : 1);
         }
@@ -59,7 +59,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
 
         void Count(JobDefinition job, DateTimeOffset first, int jobsAlike)
         {
-            // A job is in it with all of its due times or with none: a part would look like the end of its schedule.
+            // Count all of a job's due times or none, because a partial count would look like the end of its schedule.
             ofOne.Clear();
             foreach (var look in DueTimes.Looks(job, first.AddTicks(-1), end.AddTicks(-1)))
             {
@@ -77,7 +77,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
         }
     }
 
-    /// <summary>Which jobs are due after now, from one instant and before another: each once, the earliest first.</summary>
+    /// <summary>The jobs with a future due time in the range, each listed once, earliest first. The end of the range is exclusive.</summary>
     public static ImmutableArray<JobDue> JobsDue(
         IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now, int most, CancellationToken cancel = default)
     {
@@ -95,8 +95,8 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
     }
 }
 
-/// <summary>A job that is due within some time.</summary>
-/// <param name="Times">How often, counted up to <see cref="MaxTimes"/>.</param>
+/// <summary>A job that is due within a time range.</summary>
+/// <param name="Times">The number of due times, capped at <see cref="MaxTimes"/>.</param>
 public sealed record JobDue(JobId Job, DateTimeOffset First, int Times)
 {
     public const int MaxTimes = 100;

@@ -3,7 +3,7 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>Questions about the due times of a job between two instants.</summary>
+/// <summary>Enumerates a job's due times between two instants.</summary>
 public static class DueTimes
 {
     /// <summary>Due times after <paramref name="after"/> and through <paramref name="through"/>, oldest first.</summary>
@@ -16,35 +16,32 @@ public static class DueTimes
         }
     }
 
-    /// <summary>The same without those that a calendar excludes.</summary>
+    /// <summary>Like <see cref="Between"/>, without the due times that a calendar excludes.</summary>
     public static IEnumerable<DateTimeOffset> Running(JobDefinition job, DateTimeOffset after, DateTimeOffset through) => Looks(job, after, through).OfType<DateTimeOffset>();
 
-    /// <summary>Whether three due times came while a run lasted or waited. One is the overlap policy at work; three mean that it is stuck.</summary>
+    /// <summary>Whether three due times passed while a run was running or waiting. One is a normal overlap, but three mean that it is stuck.</summary>
     public static bool AreOutlasted(JobDefinition job, DateTimeOffset since, DateTimeOffset now) => Running(job, since, now).Skip(2).Any();
 
-    /// <summary>The first of these; null: there is none. Asked for each fire, so without a calendar it allocates nothing.</summary>
+    /// <summary>The first due time that no calendar excludes, or null. It is called for every run, so without calendars it allocates nothing.</summary>
     public static DateTimeOffset? FirstRunning(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
     {
         var first = job.Exclusions is null ? job.NextDue(after) : Looks(job, after, through).FirstOrDefault(due => due is not null);
         return first <= through ? first : null;
     }
 
-    /// <summary>Those that run, with a null for each stretch that a calendar excludes: for whoever looks at no more than so many.</summary>
+    /// <summary>Yields each runnable due time, and a null for each excluded period, so that callers can bound their work.</summary>
     public static IEnumerable<DateTimeOffset?> Looks(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
     {
         while (job.NextDue(after) is { } due && due <= through)
         {
             var (excluded, until) = job.ExclusionAt(due);
             yield return excluded is null ? due : null;
-            // One that is excluded speaks for all up to the end of its day or window.
+            // An exclusion lasts until the end of its day or window, so skip ahead.
             after = excluded is null ? due : until.AddTicks(-1);
         }
     }
 
-    /// <summary>
-    /// The next due times that run, at most <paramref name="most"/>, and those before the last of them that a calendar excludes, at most as
-    /// many. Where calendars exclude one day or window after another, it stops after some hundreds of them.
-    /// </summary>
+    /// <summary>Up to <paramref name="most"/> upcoming runnable due times, and up to as many excluded ones before the last of them. The search stops after <see cref="MaxStretches"/> excluded days or windows.</summary>
     public static (ImmutableArray<DateTimeOffset> Run, ImmutableArray<ExcludedDue> Excluded) Coming(JobDefinition job, DateTimeOffset after, int most)
     {
         var run = ImmutableArray.CreateBuilder<DateTimeOffset>(most);
@@ -73,14 +70,11 @@ public static class DueTimes
 
     private const int MaxStretches = 800;
 
-    /// <summary>
-    /// The latest due times after <paramref name="after"/> and through <paramref name="through"/>, at most <paramref name="most"/>, oldest first, without those
-    /// that a calendar excludes. Looks backwards in growing steps, so that a long outage of a frequent job costs little.
-    /// </summary>
+    /// <summary>Up to <paramref name="most"/> of the latest runnable due times in the range, oldest first. It searches backwards in growing steps, so that a long outage of a frequent job stays cheap.</summary>
     public static IReadOnlyList<DateTimeOffset> Latest(JobDefinition job, DateTimeOffset after, DateTimeOffset through, int most, Func<DateTimeOffset, bool>? counts = null) =>
         Latest(after, through, most, from => Running(job, from, through).Where(due => counts?.Invoke(due) ?? true));
 
-    /// <summary>The same with those that a calendar excludes.</summary>
+    /// <summary>The latest due times in the range, including those that a calendar excludes.</summary>
     public static IReadOnlyList<DateTimeOffset> LatestBetween(JobDefinition job, DateTimeOffset after, DateTimeOffset through, int most) =>
         Latest(after, through, most, from => Between(job, from, through));
 

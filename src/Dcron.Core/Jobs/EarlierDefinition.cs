@@ -5,21 +5,21 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A definition of a job whose place another has taken.</summary>
-/// <param name="Until">When it has.</param>
-/// <param name="Document">The job document, in UTF-8: nobody reads it before somebody asks.</param>
+/// <summary>A previous revision of a job's definition.</summary>
+/// <param name="Until">When it was replaced.</param>
+/// <param name="Document">The job document in UTF-8. It is parsed only on request.</param>
 public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, ImmutableArray<byte> Document)
 {
-    /// <summary>At most this many are kept of a job.</summary>
+    /// <summary>The maximum number of earlier definitions per job.</summary>
     public const int MaxKept = 5;
 
-    // They are held in memory and written with every snapshot: where they are large, there are fewer.
+    // They are held in memory and written with every snapshot, so fewer are kept if they are large.
     private const int MaxBytes = 64 * 1024;
 
     public static EarlierDefinition Of(long revision, DateTimeOffset until, JobDefinition definition) =>
         new(revision, until, [.. Encoding.UTF8.GetBytes(JobDocument.ToJson(definition))]);
 
-    /// <summary>Those of a job after an edit, the latest first. The latest is always kept.</summary>
+    /// <summary>A job's earlier definitions after an edit, latest first. The latest is kept regardless of its size.</summary>
     internal static ImmutableArray<EarlierDefinition> After(JobState before, JobEvent.Put edit)
     {
         if (DiffersInWords(before.Definition, edit.Definition)) return before.EarlierDefinitions;
@@ -36,7 +36,7 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
         return kept.ToImmutable();
     }
 
-    // A deployment may put its number on a hundred thousand jobs: that is nothing to come back to.
+    // A deployment may stamp its version on 100,000 jobs. Such edits are not worth a revision.
     private static bool DiffersInWords(JobDefinition before, JobDefinition after) =>
         before.Equals(after with { Description = before.Description, Labels = before.Labels, Owner = before.Owner });
 }

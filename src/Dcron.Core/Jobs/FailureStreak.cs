@@ -14,7 +14,7 @@ public static class FailureStreak
         _ => failures,
     };
 
-    /// <summary>The count as far as the kept outcomes show it, for data of releases that did not store it.</summary>
+    /// <summary>Derives the count from the stored outcomes, for data from releases that did not store it.</summary>
     public static int Of(ImmutableArray<LastOutcome> last, RecentOutcomes recent)
     {
         var failures = 0;

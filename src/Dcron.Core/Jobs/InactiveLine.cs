@@ -1,7 +1,7 @@
 namespace Dcron.Core.Jobs;
 
 /// <summary>A crontab line that cannot run but keeps its job: it has an error, its file is unreadable or refused, or cron is running it.</summary>
-/// <param name="Cause">It starts with the file and line, if it has them, and ends with the remedy.</param>
+/// <param name="Cause">Starts with the file and line, if known, and ends with the remedy.</param>
 public sealed record InactiveLine(JobId Job, string Cause)
 {
     /// <summary>All lines of a node may be inactive, and their causes must fit one message.</summary>

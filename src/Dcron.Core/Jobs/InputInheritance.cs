@@ -14,7 +14,7 @@ public static class InputInheritance
     private const int ShortValue = 100;
 
     /// <summary>Adds the values of the <paramref name="replaced"/> run that the request does not set.</summary>
-    /// <param name="replaced">As the caller sees them, so possibly masked; null: the run is not recorded.</param>
+    /// <param name="replaced">The original run's values as the caller sees them, possibly masked. Null if the run is not recorded.</param>
     public static (RunOverrides Values, string? Refusal) ForRerun(JobDefinition job, RunOverrides? replaced, RunOverrides requested)
     {
         var declared = job.Inputs.Select(input => input.Variable).ToList();
@@ -33,7 +33,7 @@ public static class InputInheritance
             : (new RunOverrides(requested.Environment.SetItems(inherited), requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments), null);
     }
 
-    /// <summary>The upstream inputs that the job declares; null: none.</summary>
+    /// <summary>The upstream inputs that the job declares, or null if there are none.</summary>
     public static RunOverrides? Declared(JobDefinition job, RunOverrides? upstream)
     {
         if (upstream is null) return null;
@@ -41,7 +41,7 @@ public static class InputInheritance
         return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretsOf(job);
     }
 
-    /// <summary>Why a dependent job cannot run with these <see cref="Declared"/> inputs; null: it can.</summary>
+    /// <summary>Why a dependent job cannot run with the inputs from <see cref="Declared"/>, or null if it can.</summary>
     internal static string? WhyNot(JobDefinition job, RunOverrides? inherited)
     {
         if (inherited is null) return null;
@@ -51,10 +51,7 @@ public static class InputInheritance
             : InputRules.WhyNot(job.Inputs, inherited.Environment);
     }
 
-    /// <summary>
-    /// The inputs that travel down a chain; the later value wins. Secrets travel by name only, because a dependent job may be another team's.
-    /// Null: none.
-    /// </summary>
+    /// <summary>Merges the inputs that are passed to dependent jobs. The later value wins. Secrets are masked, because a dependent job may belong to another team. Null if there are no inputs.</summary>
     internal static RunOverrides? Merge(RunOverrides? earlier, RunOverrides? later)
     {
         if (later?.OnlyInputs().Masked() is not { IsEmpty: false } added) return earlier;

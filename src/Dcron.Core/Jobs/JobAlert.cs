@@ -1,9 +1,9 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>A firing alert as a job's view carries it.</summary>
+/// <summary>A firing alert in a job's view.</summary>
 /// <param name="Kind">Its name in the API, such as <c>too-long</c>.</param>
 public sealed record JobAlert(string Kind, DateTimeOffset At, string Cause)
 {
-    /// <summary>Why a due time did not run, for an alert about that.</summary>
+    /// <summary>For an alert about a missed due time, the reason why it did not run.</summary>
     public MissReason Reason { get; init; }
 }

@@ -5,44 +5,44 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>What a client asks of one job. Answered by a <see cref="JobReply"/> once it is durable and, where it stops launches, once they are stopped.</summary>
+/// <summary>A client's command for one job. The <see cref="JobReply"/> is sent once the change is persisted and any affected launches are revoked.</summary>
 public abstract record JobCommand(JobId Job)
 {
-    /// <summary>Who gives it, and so within which labels it holds; null: the node itself, or somebody who was not asked.</summary>
+    /// <summary>The sender, whose labels limit the command's scope. Null for the node itself, or if authentication is disabled.</summary>
     public Caller? Caller { get; init; }
 
     /// <summary>Create or replace. An identical definition changes nothing.</summary>
     public sealed record Put(JobDefinition Definition) : JobCommand(Definition.Name)
     {
-        /// <summary>Only if the job is still this; null: whatever it is. Where it is already what is put, nothing has to be done and it does not matter.</summary>
+        /// <summary>The version that the job must have, or null for any. It is ignored if the job already has this definition.</summary>
         public JobVersion? Expected { get; init; }
 
-        /// <summary>Unless it is paused already, the job is from the moment on at which it is put; null: that stays as it is.</summary>
+        /// <summary>A pause to apply together with the definition, unless the job is already paused. Null leaves the pause unchanged.</summary>
         public Definitions.Pause? Paused { get; init; }
 
-        /// <summary>The deleted job that comes back by this; null: none does.</summary>
+        /// <summary>The deleted job that this command restores, if any.</summary>
         public DeletedJob? Restores { get; init; }
 
-        /// <summary>The job as a backup has it; null: it comes from none.</summary>
+        /// <summary>The job's state from a backup, if this command restores one.</summary>
         public JobState? Saved { get; init; }
 
-        /// <summary>What was due since that backup is left to the misfire policy, and not skipped.</summary>
+        /// <summary>Whether due times since the backup follow the misfire policy instead of being skipped.</summary>
         public bool CatchesUp { get; init; }
     }
 
     public sealed record Delete(JobId Job) : JobCommand(Job)
     {
-        /// <summary>Only if the job is still this; null: whatever it is.</summary>
+        /// <summary>The version that the job must have, or null for any.</summary>
         public JobVersion? Expected { get; init; }
     }
 
     /// <summary>Pause, or change the pause. An identical pause changes nothing.</summary>
     public sealed record Pause(JobId Job, string Reason) : JobCommand(Job)
     {
-        /// <summary>Who asks, as they call themselves; empty: not said.</summary>
+        /// <summary>The self-reported name of the requester, or empty if none was given.</summary>
         public string By { get; init; } = "";
 
-        /// <summary>When it ends by itself; null: when the job is resumed.</summary>
+        /// <summary>When the pause expires, or null if it lasts until the job is resumed.</summary>
         public DateTimeOffset? Until { get; init; }
 
         /// <summary>Refuse if the job's own pause already lasts at least as long. Set by bulk pauses, whose author has not seen each job.</summary>
@@ -51,64 +51,61 @@ public abstract record JobCommand(JobId Job)
 
     public sealed record Resume(JobId Job) : JobCommand(Job)
     {
-        /// <summary>The due times of the pause are skipped, whatever the misfire policy says.</summary>
+        /// <summary>Whether due times during the pause are skipped, regardless of the misfire policy.</summary>
         public bool SkipsMissed { get; init; }
     }
 
-    /// <summary>Run now. The client makes the suffix, so that a repeated request is the same run.</summary>
+    /// <summary>Starts a manual run. The client generates the suffix, which makes the request idempotent.</summary>
     public sealed record Run(JobId Job, string Suffix) : JobCommand(Job)
     {
-        /// <summary>Whatever the overlap policy says.</summary>
+        /// <summary>Whether to run regardless of the overlap policy.</summary>
         public bool Force { get; init; }
 
         public RunOverrides Overrides { get; init; } = RunOverrides.None;
 
-        /// <summary>
-        /// Run for the due time of this execution of the job, whether it failed or never was, and let what runs after the job go on from there;
-        /// null: it is a run of its own, due now.
-        /// </summary>
+        /// <summary>The failed or missing execution that this run replaces. The run uses its due time and triggers dependent jobs from there. Null for an independent run that is due now.</summary>
         public ExecutionId? InPlaceOf { get; init; }
 
-        /// <summary>Who asks, as they call themselves; empty: not said.</summary>
+        /// <summary>The self-reported name of the requester, or empty if none was given.</summary>
         public string By { get; init; } = "";
     }
 
     /// <summary>A rerun that starts no command: the due time was repaired elsewhere. The client checks that it failed, which only the history knows.</summary>
     /// <param name="InPlaceOf">As in <see cref="Run.InPlaceOf"/>.</param>
-    /// <param name="Suffix">Of the execution that records the mark. The client makes it, so that a repeated request is the same mark.</param>
+    /// <param name="Suffix">The suffix of the execution that records the mark. The client generates it, which makes the request idempotent.</param>
     public sealed record MarkSucceeded(ExecutionId InPlaceOf, string Suffix, string Reason) : JobCommand(InPlaceOf.Job)
     {
-        /// <summary>Who asks; empty: not known.</summary>
+        /// <summary>The requester's name, or empty if unknown.</summary>
         public string By { get; init; } = "";
 
         /// <summary>The suffix under which dependent jobs know the failure, if a backfill ran it. Otherwise empty.</summary>
         public string BackfillId { get; init; } = "";
 
-        /// <summary>The job's latest end when the client checked; null: it had none. A later end of the due time outdates that check.</summary>
+        /// <summary>The time of the job's latest result when the client checked, or null if it had none. A later result for the due time invalidates the check.</summary>
         public DateTimeOffset? CheckedThrough { get; init; }
     }
 
-    /// <summary>End an execution: what runs is stopped, what has not started never will. Also one of a job that has been deleted.</summary>
-    /// <param name="Reason">As it will stand in the history.</param>
+    /// <summary>Stops an execution's running attempts and cancels its pending ones. It also works for a deleted job.</summary>
+    /// <param name="Reason">The reason to record in the history.</param>
     public sealed record Kill(ExecutionId Execution, string Reason) : JobCommand(Execution.Job)
     {
-        /// <param name="by">Who asks; empty: not said.</param>
-        /// <param name="why">Empty: not said.</param>
+        /// <param name="by">The requester's name, or empty if none was given.</param>
+        /// <param name="why">The reason, or empty if none was given.</param>
         public static Kill Asked(ExecutionId execution, string by, string why) =>
             new(execution, "killed" + (by.Length > 0 ? $" by {by}" : "") + (why.Length > 0 ? $": {why}" : ""));
     }
 
-    /// <summary>Run these due times of the past. The client finds them, since only the history knows what has run.</summary>
-    /// <param name="Id">The client makes it, so that a repeated request is the same backfill; the suffix of its executions.</param>
-    /// <param name="Revision">Of the definition whose due times they are.</param>
-    /// <param name="From">What was asked for, to be shown.</param>
+    /// <summary>Runs these past due times. The client selects them, because only the history knows which have run.</summary>
+    /// <param name="Id">The suffix of the backfill's executions. The client generates it, which makes the request idempotent.</param>
+    /// <param name="Revision">The revision of the definition that the due times were computed from.</param>
+    /// <param name="From">The start of the requested period, for display.</param>
     public sealed record Backfill(
         JobId Job, string Id, long Revision, DateTimeOffset From, DateTimeOffset To, ImmutableArray<DateTimeOffset> Due, int MaxParallel) : JobCommand(Job);
 
-    /// <summary>Begin nothing more of the backfill under way; what runs goes on.</summary>
+    /// <summary>Cancels the pending due times of the current backfill. Running executions continue.</summary>
     public sealed record CancelBackfill(JobId Job) : JobCommand(Job);
 
-    /// <summary>Count what succeeded and failed from nought: what was counted is no longer in the history.</summary>
+    /// <summary>Resets the success and failure counters after the counted runs were deleted from the history.</summary>
     public sealed record RestartTally(JobId Job) : JobCommand(Job);
 
     /// <summary>Schedule the job from the present time again, if a wrong clock has moved it far ahead.</summary>
@@ -118,30 +115,30 @@ public abstract record JobCommand(JobId Job)
 /// <summary>The answer to a <see cref="JobCommand"/>.</summary>
 public abstract record JobReply
 {
-    /// <summary>Done, and durable.</summary>
-    /// <param name="Revision">Of the definition as it now is.</param>
-    /// <param name="Unreached">Nodes that did not confirm within the deadline that they will not start the old work; they may still do so until they answer or leave.</param>
+    /// <summary>The command succeeded and is persisted.</summary>
+    /// <param name="Revision">The current revision of the definition.</param>
+    /// <param name="Unreached">The nodes that did not confirm the revocation in time. They may still start the old work until they respond or leave.</param>
     public sealed record Accepted(JobChange Change, long Revision, IReadOnlyList<string> Unreached) : JobReply;
 
-    /// <summary>The run exists.</summary>
+    /// <summary>The manual run was created, now or by an earlier identical request.</summary>
     public sealed record RunAccepted(ExecutionId Execution) : JobReply;
 
-    /// <summary>It is recorded that the execution is to end.</summary>
-    /// <param name="Nodes">Where it has to be stopped; empty: it had not started.</param>
+    /// <summary>The kill is persisted.</summary>
+    /// <param name="Nodes">The nodes that must stop the execution. Empty if it had not started.</param>
     public sealed record KillAccepted(ExecutionId Execution, IReadOnlyList<string> Nodes) : JobReply;
 
-    /// <summary>There is no such job; to a kill: no such execution is open.</summary>
+    /// <summary>The job does not exist or, for a kill, the execution is not open.</summary>
     public sealed record NotFound(JobId Job) : JobReply;
 
-    /// <summary>The job is not what the command expected; nothing was changed.</summary>
-    /// <param name="Present">What it is; <see cref="JobVersion.Absent"/>: there is none.</param>
+    /// <summary>The job does not have the expected version, so nothing was changed.</summary>
+    /// <param name="Present">The current version, or <see cref="JobVersion.Absent"/> if the job does not exist.</param>
     public sealed record Changed(JobId Job, JobVersion Present) : JobReply;
 
-    /// <summary>The job's present state forbids it.</summary>
+    /// <summary>The job's current state does not allow the command.</summary>
     public sealed record Refused(string Reason) : JobReply;
 }
 
-/// <summary>What a command did. The numbers are a wire contract: append only.</summary>
+/// <summary>The effect of a command. The values are a wire contract, so only append new ones.</summary>
 public enum JobChange
 {
     None = 1,

@@ -5,38 +5,38 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A durable fact about one job. <paramref name="At"/> is the scheduler's clock when it decided.</summary>
+/// <summary>A persisted event of one job. <paramref name="At"/> is the scheduler's time of the decision.</summary>
 public abstract record JobEvent(JobId Job, DateTimeOffset At)
 {
-    /// <summary>Created, or replaced. Due times up to <c>At</c> belong to the definition before it.</summary>
+    /// <summary>The job was created or replaced. Due times up to <c>At</c> belong to the previous definition.</summary>
     public sealed record Put(JobId Job, DateTimeOffset At, JobDefinition Definition, long Revision) : JobEvent(Job, At)
     {
-        /// <summary>It was deleted, and has been brought back.</summary>
+        /// <summary>Whether the job was restored from the trash.</summary>
         public bool Restored { get; init; }
 
-        /// <summary>What a job that is brought back was defined as before.</summary>
+        /// <summary>The earlier definitions of a restored job.</summary>
         public ImmutableArray<EarlierDefinition> Earlier { get; init; } = [];
 
-        /// <summary>How the runs of a job that is brought back had ended; null: it had none.</summary>
+        /// <summary>The run statistics of a restored job, or null if it never ran.</summary>
         public TrackRecord? Record { get; init; }
 
-        /// <summary>The state with which it comes from a backup; null: it comes from none.</summary>
+        /// <summary>The job's state from a backup, if it is restored from one.</summary>
         public JobState? Saved { get; init; }
     }
 
-    /// <summary>The calendars that apply to it are others, or say something else. Due times up to <c>At</c> belong to what they said before.</summary>
+    /// <summary>The job's calendars or their content changed. Due times up to <c>At</c> follow the previous calendars.</summary>
     public sealed record CalendarsChanged(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
     public sealed record Deleted(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    /// <summary>Paused, or paused in another way than before.</summary>
+    /// <summary>The job was paused, or its pause was changed.</summary>
     public sealed record Paused(JobId Job, DateTimeOffset At, string Reason) : JobEvent(Job, At)
     {
         public string By { get; init; } = "";
 
         public DateTimeOffset? Until { get; init; }
 
-        /// <summary>The rule that holds the job; null: the pause is the job's own.</summary>
+        /// <summary>The ID of the pause rule, or null for the job's own pause.</summary>
         public string? Rule { get; init; }
 
         /// <summary>As in <see cref="Pause.ByAdministrator"/>.</summary>
@@ -45,69 +45,69 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
     public sealed record Resumed(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    /// <summary>An execution exists, and where it will run. For what a schedule made, the cursor moves to its due time.</summary>
+    /// <summary>An execution was created and placed. For a scheduled execution, the cursor advances to its due time.</summary>
     public sealed record ExecutionPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, Trigger Trigger, ImmutableArray<PlannedAttempt> Attempts) : JobEvent(Job, At)
     {
-        /// <summary>Asked for whatever the overlap policy says.</summary>
+        /// <summary>Whether the run ignores the overlap policy.</summary>
         public bool Forced { get; init; }
 
-        /// <summary>Null: none.</summary>
+        /// <summary>Null if the run has no overrides.</summary>
         public RunOverrides? Overrides { get; init; }
 
-        /// <summary>Who asked for a run by hand; empty: not said.</summary>
+        /// <summary>The requester of a manual run, or empty if unknown.</summary>
         public string By { get; init; } = "";
 
         /// <summary>As in <see cref="OpenExecution.InPlaceOf"/>.</summary>
         public string? InPlaceOf { get; init; }
     }
 
-    /// <summary>What runs of it is to be ended, and nothing more of it starts.</summary>
+    /// <summary>The execution's running attempts must stop, and no further ones start.</summary>
     public sealed record ExecutionKilled(JobId Job, DateTimeOffset At, ExecutionId Execution, string Reason) : JobEvent(Job, At);
 
     /// <summary>One more attempt of an open execution: a retry, or a rerun of a lost one.</summary>
     public sealed record AttemptPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, PlannedAttempt Attempt) : JobEvent(Job, At);
 
-    /// <summary>An attempt that never started leaves its lost node; <paramref name="To"/> null: no node is eligible yet.</summary>
+    /// <summary>An attempt that never started is moved off its lost node. <paramref name="To"/> is null if no node is eligible yet.</summary>
     public sealed record AttemptMoved(JobId Job, DateTimeOffset At, AttemptId From, PlannedAttempt? To) : JobEvent(Job, At);
 
     /// <summary>Every due time after <paramref name="After"/> and through <paramref name="Through"/> is skipped; the cursor moves there.</summary>
     public sealed record DueTimesSkipped(JobId Job, DateTimeOffset At, DateTimeOffset After, DateTimeOffset Through, string Reason) : JobEvent(Job, At)
     {
-        /// <summary>Jobs that run after this one and are owed the news.</summary>
+        /// <summary>The dependent jobs to notify.</summary>
         public ImmutableArray<JobId> Followers { get; init; } = [];
 
-        /// <summary>The due times of which they are told: the latest of those that are skipped.</summary>
+        /// <summary>The latest skipped due times, which the dependent jobs are notified of.</summary>
         public ImmutableArray<DateTimeOffset> Told { get; init; } = [];
 
-        /// <summary>It was no pause, calendar or edit that stopped them, but an outage, a missing node or an overlap. The first release did not note it.</summary>
+        /// <summary>True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or edit. The first release did not record this.</summary>
         public bool Unintended { get; init; }
     }
 
     /// <summary>These armed attempts must not start; each is answered by <see cref="AttemptDisarmed"/> or <see cref="RevocationRefused"/>.</summary>
     public sealed record AttemptsRevoked(JobId Job, DateTimeOffset At, ImmutableArray<AttemptId> Attempts, string Reason) : JobEvent(Job, At);
 
-    /// <summary>It has not started and never will.</summary>
+    /// <summary>The attempt has not started and never will.</summary>
     public sealed record AttemptDisarmed(JobId Job, DateTimeOffset At, AttemptId Attempt) : JobEvent(Job, At);
 
-    /// <summary>The revocation came too late: the attempt started and goes on.</summary>
+    /// <summary>The revocation came too late: the attempt has started and continues.</summary>
     public sealed record RevocationRefused(JobId Job, DateTimeOffset At, AttemptId Attempt) : JobEvent(Job, At);
 
     public sealed record AttemptFinished(JobId Job, DateTimeOffset At, AttemptId Attempt, AttemptResult Result) : JobEvent(Job, At);
 
-    /// <summary>No attempt of it is left.</summary>
+    /// <summary>All attempts of the execution have ended.</summary>
     public sealed record ExecutionEnded(JobId Job, DateTimeOffset At, ExecutionId Execution, Outcome Outcome, string Reason) : JobEvent(Job, At)
     {
-        /// <summary>It belongs to a deleted job whose name has been reused.</summary>
+        /// <summary>Whether the execution belongs to a deleted job whose name has been reused.</summary>
         public bool IsOrphan { get; init; }
 
-        /// <summary>Jobs that run after this one and are owed the news.</summary>
+        /// <summary>The dependent jobs to notify.</summary>
         public ImmutableArray<JobId> Followers { get; init; } = [];
     }
 
     /// <summary>A due time counts as succeeded, although no command ran. Needs storage format 3.</summary>
     /// <param name="Execution">Records the mark in the history.</param>
     /// <param name="InPlaceOf">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
-    /// <param name="Reason">As the history stores it.</param>
+    /// <param name="Reason">The reason as stored in the history.</param>
     public sealed record MarkedSucceeded(JobId Job, DateTimeOffset At, ExecutionId Execution, string InPlaceOf, string By, string Reason) : JobEvent(Job, At)
     {
         /// <summary>As in <see cref="JobCommand.MarkSucceeded.BackfillId"/>.</summary>
@@ -117,56 +117,56 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public ImmutableArray<JobId> Followers { get; init; } = [];
     }
 
-    /// <summary>An execution of a job that this one runs after has ended.</summary>
-    /// <param name="Epoch">With <paramref name="Number"/>, which of the parent's ends it is; 0: of none, the parent has nothing to say of this due time.</param>
+    /// <summary>An execution of an upstream job has ended.</summary>
+    /// <param name="Epoch">Identifies the upstream result, with <paramref name="Number"/>. Zero if the upstream job has no result for this due time.</param>
     public sealed record ParentEnded(JobId Job, DateTimeOffset At, ExecutionId Parent, Outcome Outcome, long Epoch, long Number) : JobEvent(Job, At)
     {
-        /// <summary>Why it was skipped; null: it was not, or the first release told of it.</summary>
+        /// <summary>Why the upstream job was skipped. Null if it was not, or if the first release reported it.</summary>
         public Cause? Cause { get; init; }
 
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
         public bool Again { get; init; }
 
-        /// <summary>A due time that was skipped can come true after all, and is looked at anew.</summary>
+        /// <summary>Whether this result reopens a skipped due time for evaluation.</summary>
         public bool Revives { get; init; }
 
         /// <summary>As in <see cref="UndeliveredEnd.Inputs"/>.</summary>
         public RunOverrides? Inputs { get; init; }
     }
 
-    /// <summary><paramref name="Follower"/> durably knows of every end through <paramref name="Number"/>, or is gone.</summary>
+    /// <summary><paramref name="Follower"/> has persisted all results up to <paramref name="Number"/>, or no longer exists.</summary>
     public sealed record FollowerTold(JobId Job, DateTimeOffset At, JobId Follower, long Number) : JobEvent(Job, At);
 
-    /// <summary>The job does not run for what its parents ran for.</summary>
+    /// <summary>A dependent job was skipped for a due time of its upstream jobs.</summary>
     public sealed record JoinSkipped(JobId Job, DateTimeOffset At, DateTimeOffset Due, string Suffix, string Reason) : JobEvent(Job, At)
     {
-        /// <summary>What its own followers are told; null: the first release told them nothing.</summary>
+        /// <summary>The cause to pass on to its own dependent jobs. Null in events of the first release, which did not notify them.</summary>
         public Cause? Cause { get; init; }
 
-        /// <summary>Jobs that run after this one and are owed the news.</summary>
+        /// <summary>The dependent jobs to notify.</summary>
         public ImmutableArray<JobId> Followers { get; init; } = [];
 
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
         public bool Again { get; init; }
 
-        /// <summary>It is an execution of the job, with the outcome Skipped.</summary>
+        /// <summary>Whether the skip is listed as an execution with the outcome Skipped.</summary>
         public bool IsExecution => Cause is { Expected: false };
 
         public ExecutionId Execution => new(Job, Due, Suffix);
     }
 
-    /// <summary>Due times of the past are run, a few at a time.</summary>
+    /// <summary>A backfill began. Its due times run a few at a time.</summary>
     public sealed record BackfillBegan(JobId Job, DateTimeOffset At, Backfill Backfill) : JobEvent(Job, At);
 
-    /// <summary>What of the backfill has not begun never will.</summary>
+    /// <summary>The backfill's pending due times were cancelled.</summary>
     public sealed record BackfillCancelled(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    /// <summary>Successes and failures are counted from nought.</summary>
+    /// <summary>The success and failure counters were reset.</summary>
     public sealed record TallyRestarted(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 }
 
-/// <summary>An attempt with its place and time.</summary>
+/// <summary>An attempt with its node and start time.</summary>
 /// <param name="Node">The node's name.</param>
-/// <param name="On">The process it is armed on; a restarted node is another.</param>
-/// <param name="Number">1, 2, ... per execution and node slot.</param>
+/// <param name="On">The process that it is armed on. A restarted node is a different process.</param>
+/// <param name="Number">The 1-based attempt number, counted separately for each of the execution's nodes.</param>
 public sealed record PlannedAttempt(string Node, Incarnation On, int Number, DateTimeOffset StartAt);

@@ -1,16 +1,13 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>How many executions have been planned since the present minute began.</summary>
+/// <summary>The number of executions planned in the current one-minute window.</summary>
 public readonly record struct JobRate(DateTimeOffset Since, int Count)
 {
     public static readonly JobRate None;
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// Counts an execution, or takes back one that the schedule is asked for again. What runs after others is as many as they are, and they are
-    /// guarded themselves.
-    /// </summary>
+    /// <summary>Adds an execution, or subtracts a revoked one that will be planned again. Dependent runs are not counted, because the runaway guard already covers their upstream jobs.</summary>
     internal JobRate Counting(OpenExecution execution, DateTimeOffset at, int by)
     {
         if (execution.Trigger is Trigger.CatchUp or Trigger.Backfill or Trigger.After || execution.Forced) return this;

@@ -7,8 +7,8 @@ namespace Dcron.Core.Jobs;
 
 public sealed partial record JobState
 {
-    /// <summary>The state after an event, the same in recovery as live. Null: the job does not exist, or no longer.</summary>
-    /// <exception cref="InvalidOperationException">The event cannot follow this state: the journal is not this job's.</exception>
+    /// <summary>Applies an event, identically in recovery and live operation. Returns null if the job no longer exists.</summary>
+    /// <exception cref="InvalidOperationException">The event is invalid for this state, so the journal does not match the job.</exception>
     public static JobState? Apply(JobState? state, JobEvent e)
     {
         if (e is JobEvent.Put put) return ApplyPut(state, put).FollowCooldown(put.At);
@@ -38,7 +38,7 @@ public sealed partial record JobState
             JobEvent.TallyRestarted => state with { Counters = Counters.None },
             _ => throw new InvalidOperationException($"Unknown job event {e.GetType().Name}."),
         };
-        // A job of the same name that is created at once must still find what has started ahead of the clock.
+        // Keep a deleted job while it has runs that started ahead of the clock, so that a new job with its name knows of them.
         return next is { Deleted: true, Open.IsEmpty: true, ParentOutbox.Undelivered.IsEmpty: true } && next.StartedThrough <= e.At ? null : next;
     }
 
@@ -47,7 +47,7 @@ public sealed partial record JobState
         if (e.Saved is { } saved) return saved;
         if (state is null or { Deleted: true })
         {
-            // What is still open of a deleted job of this name ends by itself; none of it is this job's.
+            // Open executions of a deleted job with this name finish on their own, and do not belong to the new job.
             var created = new JobState
             {
                 Definition = e.Definition,
@@ -76,18 +76,18 @@ public sealed partial record JobState
             EarlierDefinitions = EarlierDefinition.After(state, e),
         };
         if (!state.FollowerInbox.Equals(DependencyInbox.None) && !state.Definition.Schedule.Equals(e.Definition.Schedule)) edited = edited.ForgetJoins();
-        // Where nothing that matters to a launch changed, what is armed stays armed and the cursor stays where it is.
+        // If the edit does not affect launches, armed attempts and the cursor stay unchanged.
         return state.Definition.LaunchesLike(e.Definition) ? edited : edited.Withdraw(state.BackTo(e.At), e.At);
     }
 
-    // A pause in another way goes on from where the first one began.
+    // A changed pause keeps its original start time.
     private static JobState ApplyPaused(JobState state, JobEvent.Paused e)
     {
         var pause = new Pause(state.Pause?.At ?? e.At, e.Reason) { By = e.By, Until = e.Until, Rule = e.Rule, ByAdministrator = e.ByAdministrator };
         return state.Pause is null ? state.Withdraw(Instants.Earlier(state.Cursor, state.BackTo(e.At)), e.At) with { Pause = pause } : state with { Pause = pause };
     }
 
-    // Not only after the guard's own pause, which an operator may have replaced. The end of a rule's pause says nothing about this job.
+    // Any resume of the job's own pause resets the failure count, because an operator may have replaced the guard's pause. Lifting a pause rule does not.
     private static JobState ApplyResumed(JobState state) => state with
     {
         Pause = null,
@@ -135,7 +135,7 @@ public sealed partial record JobState
 
     private static JobState ApplyEnded(JobState state, JobEvent.ExecutionEnded e)
     {
-        // A pause or an edit may yet put the cursor back before one that was killed ahead of its time.
+        // Remember an execution that was killed before its due time, because a pause or an edit may move the cursor back before it.
         var open = state.Find(e.Execution);
         var ahead = open is { IsScheduled: true } && (open.Due > state.Cursor || open.Due > e.At) ? state.EndedAhead.Add(open.Due) : state.EndedAhead;
         var left = open is null ? state.Open : state.Open.RemoveAt(state.IndexOf(open.Id));
@@ -146,7 +146,7 @@ public sealed partial record JobState
 
     private JobState NoteOutcome(LastOutcome last) => NoteOutcome(last, Open, EndedAhead);
 
-    // With the rest of what an end changes, because each copy of the state costs every fire.
+    // Updates all affected fields at once, because each extra copy of the state is paid on every run.
     private JobState NoteOutcome(LastOutcome last, ImmutableArray<OpenExecution> open, ImmutableArray<DateTimeOffset> endedAhead) => this with
     {
         Open = open,
@@ -159,7 +159,7 @@ public sealed partial record JobState
     private static OpenAttempt Armed(ExecutionId execution, PlannedAttempt a, DateTimeOffset at) =>
         new(new AttemptId(execution, a.Node, a.Number), a.On, a.StartAt, AttemptPhase.Armed, null) { PlannedAt = at };
 
-    // The same attempt again (re-planned after its revocation) takes the place of the old one.
+    // An attempt that is planned again after a revocation replaces its old entry.
     private static ImmutableArray<OpenAttempt> WithAttempt(ImmutableArray<OpenAttempt> attempts, OpenAttempt added)
     {
         for (var i = 0; i < attempts.Length; i++)
@@ -215,7 +215,7 @@ public sealed partial record JobState
 
     private ImmutableArray<DateTimeOffset> EndedAfter(DateTimeOffset instant) => EndedAhead.RemoveAll(due => due <= instant);
 
-    /// <summary>Where an edit or a pause at <paramref name="at"/> puts the cursor: there, but not back before what has started.</summary>
+    /// <summary>The cursor after an edit or a pause at <paramref name="at"/>. It never moves back before a due time that has started.</summary>
     private DateTimeOffset BackTo(DateTimeOffset at)
     {
         var second = WholeSecond(at);
@@ -230,7 +230,7 @@ public sealed partial record JobState
         return (this with { Cursor = cursor, Open = open }).AdvanceTo(cursor, at);
     }
 
-    // A revoked execution whose due time lies after the cursor leaves no trace: the schedule will yield that due time again, or no longer.
+    // A revoked execution after the cursor is dropped without a record. The schedule yields its due time again if it still applies.
     private JobState DropIfReopened(ExecutionId id, DateTimeOffset at)
     {
         var open = Find(id)!;

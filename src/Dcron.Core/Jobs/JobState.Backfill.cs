@@ -2,7 +2,7 @@ namespace Dcron.Core.Jobs;
 
 public sealed partial record JobState
 {
-    /// <summary>The latest one, under way or over; null: there has been none.</summary>
+    /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
     public Backfill? Backfill { get; init; }
 
     private JobState NoteBackfilling(ExecutionId id) =>

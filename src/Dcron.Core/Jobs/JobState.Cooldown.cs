@@ -2,22 +2,22 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-// The end of the previous run, from which a cooldown counts.
+// Tracks the end of the previous run, when the cooldown starts.
 public sealed partial record JobState
 {
-    /// <summary>When the latest attempt ended; null: none has. Kept only for jobs with a cooldown, so the stored state of others does not change.</summary>
+    /// <summary>When the latest attempt ended, if any. Kept only for jobs with a cooldown, so that the stored state of other jobs is unchanged.</summary>
     public DateTimeOffset? LastRunEnd { get; init; }
 
-    /// <summary>Due times before this are skipped. It is rounded up to a whole second, as due times are. Null: there is no cooldown, or no run yet.</summary>
+    /// <summary>Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a cooldown or a previous run.</summary>
     public DateTimeOffset? CooldownUntil => LastRunEnd is { } end ? WholeSecond((end + Definition.Cooldown).AddTicks(TimeSpan.TicksPerSecond - 1)) : null;
 
-    // A node whose clock is far ahead must not block the job, so no end counts as later than its report.
+    // The end is capped at the time of its report, so that a node whose clock is far ahead cannot block the job.
     private JobState NoteRunEnd(AttemptResult result, DateTimeOffset at) =>
         Definition.Cooldown == TimeSpan.Zero || result is { Outcome: Outcome.Skipped or Outcome.Cancelled, StartedAt: null }
             ? this
             : this with { LastRunEnd = Instants.Latest(LastRunEnd, Instants.Earlier(result.FinishedAt, at)) };
 
-    // A cooldown that an edit adds, or that returns from the trash, counts from the last success or failure.
+    // After an edit that adds a cooldown, or a restore from the trash, the cooldown counts from the last success or failure.
     private JobState FollowCooldown(DateTimeOffset at)
     {
         if (Definition.Cooldown == TimeSpan.Zero) return LastRunEnd is null ? this : this with { LastRunEnd = null };
