@@ -162,12 +162,16 @@ public static class Why
 
     private static string Expired(DateTimeOffset expires) => $"The job expired at {Text(expires)} (expiresAt) and is no longer scheduled.";
 
-    private static string Paused(JobView job, Pause pause) =>
-        $"The job was paused at {Text(pause.At)}{(pause.By.Length > 0 ? $" by {pause.By}" : "")}"
-        + (pause.Reason.Length > 0 ? $" ({StoredReason.Display(pause.Reason)}). " : ". ")
-        + (pause.Until is { } until ? $"It resumes at {Text(until)}."
-            : pause.Rule is { } rule ? GroupPause(job.Definition, rule)
-            : $"To resume it, run 'dcron job resume {job.Definition.Name}'.");
+    private static string Paused(JobView job, Pause pause)
+    {
+        var author = pause.By.Length > 0 ? $" by {pause.By}" : "";
+        var reason = pause.Reason.Length > 0 ? $" ({StoredReason.Display(pause.Reason)})" : "";
+        var summary = $"The job was paused at {Text(pause.At)}{author}{reason}.";
+        if (pause.Until is { } until) return $"{summary} It resumes at {Text(until)}.";
+        if (pause.Rule is { } rule) return $"{summary} {GroupPause(job.Definition, rule)}";
+
+        return $"{summary} To resume it, run 'dcron job resume {job.Definition.Name}'.";
+    }
 
     // A rule's ID is a hash of its label.
     private static string GroupPause(JobDefinition job, string rule)

@@ -38,13 +38,16 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
             : [];
     }
 
-    public static DeletedJob Of(JobState job, DateTimeOffset at) =>
-        new(job.Name, at, job.Pause is { Rule: null } own ? own : null, [EarlierDefinition.Of(job.Revision, at, job.Definition), .. job.EarlierDefinitions])
+    public static DeletedJob Of(JobState job, DateTimeOffset at)
+    {
+        var ownPause = job.Pause is { Rule: null } ? job.Pause : null;
+        var lastDefinition = EarlierDefinition.Of(job.Revision, at, job.Definition);
+        var hasNeverRun = job.Last.IsEmpty && job.Counters == Counters.None;
+        return new DeletedJob(job.Name, at, ownPause, [lastDefinition, .. job.EarlierDefinitions])
         {
-            Record = job.Last.IsEmpty && job.Counters == Counters.None
-                ? null
-                : new TrackRecord(job.Counters, job.Last, job.Recent) { ConsecutiveFailures = job.ConsecutiveFailures },
+            Record = hasNeverRun ? null : new TrackRecord(job.Counters, job.Last, job.Recent) { ConsecutiveFailures = job.ConsecutiveFailures },
         };
+    }
 }
 
 /// <summary>A job's run statistics, copied from its <see cref="JobState"/>.</summary>

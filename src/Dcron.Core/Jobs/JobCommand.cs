@@ -91,8 +91,12 @@ public abstract record JobCommand(JobId Job)
     {
         /// <param name="by">The requester's name, or empty if none was given.</param>
         /// <param name="why">The reason, or empty if none was given.</param>
-        public static Kill Asked(ExecutionId execution, string by, string why) =>
-            new(execution, "killed" + (by.Length > 0 ? $" by {by}" : "") + (why.Length > 0 ? $": {why}" : ""));
+        public static Kill Asked(ExecutionId execution, string by, string why)
+        {
+            var author = by.Length > 0 ? $" by {by}" : "";
+            var reason = why.Length > 0 ? $": {why}" : "";
+            return new Kill(execution, $"killed{author}{reason}");
+        }
     }
 
     /// <summary>Runs these past due times. The client selects them, because only the history knows which have run.</summary>
