@@ -5,13 +5,13 @@ namespace Dcron.Core.Jobs;
 
 public sealed partial record JobState
 {
-    /// <summary>Of a job that runs after others.</summary>
+    /// <summary>The results received from upstream jobs.</summary>
     public DependencyInbox FollowerInbox { get; init; } = DependencyInbox.None;
 
-    /// <summary>Of a job that others run after.</summary>
+    /// <summary>The results to deliver to dependent jobs.</summary>
     public ParentOutbox ParentOutbox { get; init; } = ParentOutbox.None;
 
-    /// <summary>The parents of this job; empty where a schedule of its own says when it is due.</summary>
+    /// <summary>The upstream jobs. Empty if the job has its own schedule.</summary>
     public ImmutableArray<JobId> Parents => Definition.Schedule is AfterSchedule after ? after.Jobs : [];
 
     private static JobState ApplyParentEnded(JobState state, JobEvent.ParentEnded e)
@@ -27,7 +27,7 @@ public sealed partial record JobState
         }
 
         var known = inbox.Find(due, suffix);
-        // What a parent says again of a due time that is not known any more, the job has run for, or too long ago.
+        // Ignore a repeated result for a due time without a join: the job has already run for it, or it is too old.
         if (known is null && (e.Again || due <= inbox.Floor)) return state with { FollowerInbox = inbox };
         return state with { FollowerInbox = Forget(state.WithJoin(inbox, Heard(known ?? new Join(due, suffix, e.At, false, [])))) };
 
@@ -40,7 +40,7 @@ public sealed partial record JobState
         if (inbox.Find(e.Due, e.Suffix) is { } join)
         {
             inbox = inbox with { Joins = inbox.Joins.Remove(join) };
-            // Where there was nothing to do, nothing will ask for it again.
+            // An on-failure job whose upstream jobs all succeeded had nothing to do, so the due time need not be kept for a revival.
             var idle = state.Definition.Schedule is AfterSchedule { On: AfterOn.Failure } && join.Ends.All(end => end.Outcome == Outcome.Succeeded);
             if (!idle || !state.HasAllEnds(join)) inbox = state.WithMissed(inbox, join with { Settled = true });
         }
@@ -57,7 +57,7 @@ public sealed partial record JobState
         return state with { ParentOutbox = state.ParentOutbox with { Undelivered = [.. untold.Where(u => !u.Followers.IsEmpty)] } };
     }
 
-    /// <summary>The join needs no more attention: the job runs for it, or it was skipped.</summary>
+    /// <summary>Marks a join as settled, because the job runs for it or was skipped.</summary>
     private JobState SettleJoin(DateTimeOffset due, string suffix) =>
         FollowerInbox.Find(due, suffix) is { } join ? this with { FollowerInbox = WithJoin(FollowerInbox, join with { Settled = true }) } : this;
 
@@ -66,7 +66,7 @@ public sealed partial record JobState
             ? next with { FollowerInbox = next.FollowerInbox with { PlannedThrough = id.Due } }
             : next;
 
-    /// <summary>A person runs the job for this due time: what its parents may yet say of it starts nothing more.</summary>
+    /// <summary>Settles a due time that was run manually, so that later upstream results for it start nothing.</summary>
     private JobState TakePlace(DateTimeOffset due, string suffix, DateTimeOffset at)
     {
         if (Parents.IsEmpty) return this;
@@ -86,7 +86,7 @@ public sealed partial record JobState
         {
             Cause = cause,
             Again = open?.InPlaceOf is not null,
-            // The followers of a reused name may be another team's.
+            // The dependent jobs of a reused name may belong to another team, so mask the values.
             Inputs = e.IsOrphan ? InputInheritance.NamesOnly(inputs) : inputs,
         });
     }
@@ -106,7 +106,7 @@ public sealed partial record JobState
         return this with { ParentOutbox = new ParentOutbox(epoch, number, ParentOutbox.Undelivered.RemoveRange(0, ParentOutbox.GivingWay(1).Length).Add(news with { Number = number })) };
     }
 
-    // What the job ran for, or waited for, under other parents is not to run again under these.
+    // Due times that ran or waited under the previous upstream jobs must not run again under the new ones.
     private JobState ForgetJoins()
     {
         var floor = FollowerInbox.Joins.Concat(FollowerInbox.Missed).Select(j => j.Due).Append(FollowerInbox.PlannedThrough).Append(FollowerInbox.Floor).Max();
@@ -116,20 +116,20 @@ public sealed partial record JobState
     private DependencyInbox WithJoin(DependencyInbox inbox, Join join)
     {
         var others = inbox.Joins.RemoveAll(j => j.Is(join.Due, join.Suffix));
-        // Every parent has ended: nothing will ask for it again.
+        // All upstream jobs have ended, so the settled join is no longer needed.
         if (join.Settled && HasAllEnds(join)) return inbox with { Joins = others };
         var at = others.Count(j => j.IsBefore(join.Due, join.Suffix));
         return inbox with { Joins = others.Insert(at, join) };
     }
 
-    // Only then can it be forgotten: what a parent says of a due time that is not known begins it anew.
+    // A join can be dropped only when this is true, because a result for an unknown due time would create a new join.
     private bool HasAllEnds(Join join) => Parents.All(p => join.Ends.Any(end => end.Parent == p && !end.Silent));
 
     private DependencyInbox WithMissed(DependencyInbox inbox, Join join)
     {
         var missed = inbox.Missed.Insert(inbox.Missed.Count(j => j.IsBefore(join.Due, join.Suffix)), join);
         if (missed.Length <= DependencyInbox.MaxMissed) return inbox with { Missed = missed };
-        // A parent that has not spoken yet must not begin it anew.
+        // Raise the floor, so that an outstanding upstream result does not recreate the evicted join.
         return inbox with { Missed = missed.RemoveAt(0), Floor = HasAllEnds(missed[0]) ? inbox.Floor : Instants.Later(inbox.Floor, missed[0].Due) };
     }
 
@@ -146,6 +146,6 @@ public sealed partial record JobState
         return (others.Length < MaxHeard ? others : others.RemoveAt(0)).Add(heard);
     }
 
-    // Parents of earlier definitions included: one that is named again must not repeat itself.
+    // Includes the upstream jobs of earlier definitions, so that adding one back does not replay its results.
     private const int MaxHeard = 5 * AfterSchedule.MaxJobs;
 }

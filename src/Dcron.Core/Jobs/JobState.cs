@@ -5,7 +5,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>What the scheduler durably knows of a job: the user's definition and how far it has been carried out.</summary>
+/// <summary>The scheduler's persisted state of a job: its definition and its progress.</summary>
 public sealed partial record JobState
 {
     /// <summary>How many last outcomes are kept for display.</summary>
@@ -13,19 +13,19 @@ public sealed partial record JobState
 
     public required JobDefinition Definition { get; init; }
 
-    /// <summary>Grows by one with every change of the definition.</summary>
+    /// <summary>Increases by one with every change of the definition.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>What it was defined as before, newest first; not all of it.</summary>
+    /// <summary>The most recent earlier definitions, newest first.</summary>
     public ImmutableArray<EarlierDefinition> EarlierDefinitions { get; init; } = [];
 
     public required DateTimeOffset CreatedAt { get; init; }
     public required DateTimeOffset UpdatedAt { get; init; }
 
-    /// <summary>Null: not paused.</summary>
+    /// <summary>Null if the job is not paused.</summary>
     public Pause? Pause { get; init; }
 
-    /// <summary>Deleted by its owner, and kept only until its open executions have ended.</summary>
+    /// <summary>A deleted job is kept only until its open executions have ended.</summary>
     public bool Deleted { get; init; }
 
     /// <summary>Every due time up to here is settled or has an execution.</summary>
@@ -34,18 +34,15 @@ public sealed partial record JobState
     /// <summary>The latest due time of the schedule that is known to have started. The cursor does not go back before it.</summary>
     public DateTimeOffset StartedThrough { get; init; } = DateTimeOffset.MinValue;
 
-    /// <summary>
-    /// Due times whose executions have ended although they lie after the cursor, since their revocation came too late, or lay after the
-    /// clock, since they were killed; never planned again.
-    /// </summary>
+    /// <summary>Due times that ended early and must never be planned again. They are after the cursor because a revocation came too late, or were killed before they were due.</summary>
     public ImmutableArray<DateTimeOffset> EndedAhead { get; init; } = [];
 
     public ImmutableArray<OpenExecution> Open { get; init; } = [];
 
-    /// <summary>Newest first.</summary>
+    /// <summary>The latest outcomes with their details, newest first.</summary>
     public ImmutableArray<LastOutcome> Last { get; init; } = [];
 
-    /// <summary>More of them, without anything else.</summary>
+    /// <summary>A longer list of outcomes than <see cref="Last"/>, without details.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
     /// <summary>Executions that failed, timed out or were lost, after their last retry, since the last success.</summary>
@@ -54,28 +51,28 @@ public sealed partial record JobState
 
     public Counters Counters { get; init; } = Counters.None;
 
-    /// <summary>Runs by hand that may be asked for again, newest first.</summary>
+    /// <summary>Recent manual runs, newest first, kept to deduplicate repeated requests.</summary>
     public ImmutableArray<RecentRun> RecentRuns { get; init; } = [];
 
-    /// <summary>For the runaway guard.</summary>
+    /// <summary>The planning rate, which the runaway guard checks.</summary>
     public JobRate Rate { get; init; } = JobRate.None;
 
-    /// <summary>Where the last attempt was placed; kept only for jobs that go from node to node in turn.</summary>
+    /// <summary>The node of the last attempt. Kept only for round-robin placement.</summary>
     public string LastNode { get; init; } = "";
 
     public JobId Name => Definition.Name;
 
-    /// <summary>The same job under these calendars.</summary>
+    /// <summary>Returns the state with its definition bound to these calendars.</summary>
     public JobState Bind(CalendarCatalogue calendars)
     {
         var bound = Definition.Bind(calendars);
         return ReferenceEquals(bound, Definition) ? this : this with { Definition = bound };
     }
 
-    /// <summary>While an executor has not answered a revocation, nothing is planned: the answer decides what is due.</summary>
+    /// <summary>Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is still due.</summary>
     public bool Revoking => HasAttempt(AttemptPhase.Revoking);
 
-    /// <summary>Whether any open attempt is in this phase. Asked for every job at each change, so it allocates nothing.</summary>
+    /// <summary>Whether any open attempt is in this phase. It is called for every job on each change, so it allocates nothing.</summary>
     internal bool HasAttempt(AttemptPhase phase)
     {
         foreach (var execution in Open)
@@ -91,15 +88,15 @@ public sealed partial record JobState
         return null;
     }
 
-    /// <summary>The next due time that no execution stands for yet; null where there is none, or the job is paused or deleted.</summary>
+    /// <summary>The next due time without an execution. Null if there is none, or the job is paused or deleted.</summary>
     public DateTimeOffset? NextDue => Pause is not null || Deleted ? null : NextUnsettled;
 
-    /// <summary>The same, whether or not the job is paused or deleted.</summary>
+    /// <summary>Like <see cref="NextDue"/>, but also for a paused or deleted job.</summary>
     internal DateTimeOffset? NextUnsettled
     {
         get
         {
-            // Its node plans it.
+            // A per-node line is planned by its node.
             if (Definition.IsLocal) return null;
             var due = Definition.NextDue(Cursor);
             while (due is { } at && IsTaken(at)) due = Definition.NextDue(at);
@@ -107,10 +104,10 @@ public sealed partial record JobState
         }
     }
 
-    /// <summary>Due times after the cursor that are not the schedule's to plan: they have an execution, or had one that ended.</summary>
+    /// <summary>The due times after the cursor that must not be planned, because they have or had an execution.</summary>
     internal IEnumerable<DateTimeOffset> Taken => Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
 
-    /// <summary>It belongs to a job of this name that was deleted before this one was created.</summary>
+    /// <summary>Whether the execution belongs to an earlier, deleted job with this name.</summary>
     internal bool IsOrphan(OpenExecution open) => open.Withdrawn && open.Due <= CreatedAt;
 
     /// <summary>Whether the execution is open and belongs to an earlier job of this name.</summary>
@@ -127,44 +124,38 @@ public sealed partial record JobState
 public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string Reason, DateTimeOffset At);
 
 /// <summary>An execution with at least one attempt that has not ended.</summary>
-/// <param name="Revision">Of the definition it was planned with.</param>
+/// <param name="Revision">The revision of the definition that it was planned with.</param>
 public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
 {
-    /// <summary>
-    /// Its due time was given back to the schedule, by an edit, a pause or a deletion that put the cursor before it: what of it has not started
-    /// never will, and when nothing has, it leaves no trace.
-    /// </summary>
+    /// <summary>Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts never start, and if none has started, it is dropped without a record.</summary>
     public bool Withdrawn { get; init; }
 
-    /// <summary>Asked for whatever the overlap policy says.</summary>
+    /// <summary>Whether the run ignores the overlap policy.</summary>
     public bool Forced { get; init; }
 
-    /// <summary>Null: none.</summary>
+    /// <summary>Null if the run has no overrides.</summary>
     public RunOverrides? Overrides { get; init; }
 
-    /// <summary>Inputs from upstream jobs, kept for downstream jobs whether or not this job declares them. Null: none.</summary>
+    /// <summary>Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares them.</summary>
     public RunOverrides? ChainInputs { get; init; }
 
-    /// <summary>Who asked for a run by hand; empty: not said.</summary>
+    /// <summary>The requester of a manual run, or empty if unknown.</summary>
     public string By { get; init; } = "";
 
-    /// <summary>
-    /// It takes the place of the execution of its due time with this suffix, for all that comes after it: a person has asked for the due time
-    /// again, or this follows from such a run. Null: it is the first of its due time.
-    /// </summary>
+    /// <summary>The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a rerun and the runs that it triggers. Null for the first execution of a due time.</summary>
     public string? InPlaceOf { get; init; }
 
-    /// <summary>It is to end, and nothing more of it starts, for this reason; null: it is not.</summary>
+    /// <summary>Why the execution was killed, or null if it was not. A killed execution starts no further attempts.</summary>
     public string? KillReason { get; init; }
 
     public DateTimeOffset Due => Id.Due;
 
     public bool IsScheduled => Trigger is Trigger.Schedule or Trigger.CatchUp;
 
-    /// <summary>A person asked for it, now or for a due time of the past.</summary>
+    /// <summary>Whether a user requested this run, for now or for a past due time.</summary>
     public bool IsByHand => Trigger == Trigger.Manual || (Trigger == Trigger.Backfill && InPlaceOf is not null);
 
-    /// <summary>A pause stops what of it has not started; not so what a person asked for.</summary>
+    /// <summary>Whether a pause cancels its pending attempts. Manual runs are exempt.</summary>
     public bool StopsWithPause => !IsByHand;
 
     public OpenAttempt? Find(AttemptId id)
@@ -177,13 +168,13 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
 
 public enum AttemptPhase
 {
-    /// <summary>Handed, or about to be handed, to its executor.</summary>
+    /// <summary>Sent, or about to be sent, to its executor.</summary>
     Armed = 1,
 
-    /// <summary>Its executor has been told not to start it and has not answered.</summary>
+    /// <summary>A revocation was sent, and the executor has not replied.</summary>
     Revoking = 2,
 
-    /// <summary>Its node was lost before it could start, or it waits for its turn: no node has it.</summary>
+    /// <summary>It has no node, because its node was lost before the start or it is waiting for its turn.</summary>
     Unplaced = 3,
 
     /// <summary>Revoked before it started.</summary>
@@ -193,14 +184,14 @@ public enum AttemptPhase
 }
 
 /// <param name="On">The process it is armed on.</param>
-/// <param name="Result">Only when it has ended.</param>
+/// <param name="Result">Null until the attempt has ended.</param>
 public sealed record OpenAttempt(AttemptId Id, Incarnation On, DateTimeOffset StartAt, AttemptPhase Phase, AttemptResult? Result)
 {
-    /// <summary>When its node was chosen; null: not known.</summary>
+    /// <summary>When its node was chosen, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get; init; }
 
     public bool IsOver => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;
 
-    /// <summary>It is over, and certainly never started.</summary>
+    /// <summary>Whether the attempt is finished and is known not to have started.</summary>
     public bool NeverStarted => Phase == AttemptPhase.Disarmed || Result is { Outcome: Outcome.Skipped };
 }

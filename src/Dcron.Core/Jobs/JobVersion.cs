@@ -1,11 +1,9 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// One definition of one job. The instant of its creation tells it from an earlier job of the same name, whose revisions began at 1 as well.
-/// </summary>
+/// <summary>Identifies one revision of one job. The creation time distinguishes it from an earlier job with the same name, whose revisions also began at 1.</summary>
 public readonly record struct JobVersion(long Revision, DateTimeOffset CreatedAt)
 {
-    /// <summary>There is no such job.</summary>
+    /// <summary>The version of a job that does not exist.</summary>
     public static readonly JobVersion Absent = new(0, DateTimeOffset.UnixEpoch);
 
     public static JobVersion Of(JobState? job) => job is { Deleted: false } ? new JobVersion(job.Revision, job.CreatedAt) : Absent;

@@ -5,9 +5,9 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A job as it is shown: what the user wrote and what the system knows.</summary>
+/// <summary>A job as shown to users: its definition and its runtime state.</summary>
 /// <param name="Cursor">Every due time up to here is settled or has an execution.</param>
-/// <param name="Next">The next due times after now that run, at most a few; empty when paused or exhausted.</param>
+/// <param name="Next">The next few due times that will run. Empty if the job is paused or has no more due times.</param>
 /// <param name="Open">Executions that are armed, running or waiting for a retry.</param>
 public sealed record JobView(
     JobDefinition Definition,
@@ -20,21 +20,21 @@ public sealed record JobView(
     ImmutableArray<ExecutionView> Open,
     ImmutableArray<LastOutcome> Last)
 {
-    /// <summary>Every word that <see cref="State"/> can be, in order of what needs a look first.</summary>
+    /// <summary>All values of <see cref="State"/>, most urgent first.</summary>
     public static readonly ImmutableArray<string> States = ["quarantined", "running", "active", "paused", "idle"];
 
     public Counters Counters { get; init; } = Counters.None;
 
-    /// <summary>How the last executions ended, of which <see cref="Last"/> tells more.</summary>
+    /// <summary>The recent outcomes. <see cref="Last"/> has details for the latest few.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
     /// <inheritdoc cref="JobState.ConsecutiveFailures"/>
     public int ConsecutiveFailures { get; init; }
 
-    /// <summary>What the comparison of its schedule with its outcomes found; null: nothing.</summary>
+    /// <summary>The problem found by comparing the schedule with actual runs, if any.</summary>
     public JobProblem? Problem { get; init; }
 
-    /// <summary>Its firing alerts.</summary>
+    /// <summary>The job's firing alerts.</summary>
     public ImmutableArray<JobAlert> Alerts { get; init; } = [];
 
     /// <summary>The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.</summary>
@@ -43,19 +43,19 @@ public sealed record JobView(
     /// <summary>As in <see cref="JobState.CooldownUntil"/>; it may have passed.</summary>
     public DateTimeOffset? CooldownUntil { get; init; }
 
-    /// <summary>Jobs that run after this one, by name.</summary>
+    /// <summary>The dependent jobs, sorted by name.</summary>
     public ImmutableArray<JobId> Followers { get; init; } = [];
 
-    /// <summary>Due times for which some of its parents have ended, and it has not run yet; the latest few.</summary>
+    /// <summary>The latest few due times that have some upstream results but have not run yet.</summary>
     public ImmutableArray<WaitingJoin> Waiting { get; init; } = [];
 
-    /// <summary>The latest one, under way or over; null: there has been none.</summary>
+    /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
     public Backfill? Backfill { get; init; }
 
-    /// <summary>Why the job is quarantined, and so is not looked at; null: it is not.</summary>
+    /// <summary>Why the job is quarantined and no longer planned, or null if it is not.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>An attempt of it runs.</summary>
+    /// <summary>Whether any attempt is running.</summary>
     public bool Runs
     {
         get
@@ -67,7 +67,7 @@ public sealed record JobView(
         }
     }
 
-    /// <summary>The job in one word: a pause outweighs what still runs, and what runs outweighs what is to come.</summary>
+    /// <summary>The job's state in one word. A pause takes precedence over running attempts, and those over future runs.</summary>
     public string State =>
         Fault is not null ? "quarantined"
         : Pause is not null ? "paused"
@@ -79,6 +79,6 @@ public sealed record JobView(
 /// <summary>A due time that is skipped, and why.</summary>
 public sealed record ExcludedDue(DateTimeOffset Due, string Reason);
 
-/// <summary>A due time that waits.</summary>
-/// <param name="Missing">Parents that have not ended; empty where it waits for a node, or for the end of a pause.</param>
+/// <summary>A due time for which a dependent job has not run yet.</summary>
+/// <param name="Missing">The upstream jobs that have not ended. Empty if the job is waiting for a node or is paused.</param>
 public sealed record WaitingJoin(DateTimeOffset Due, string Suffix, ImmutableArray<ParentEnd> Ends, ImmutableArray<JobId> Missing);

@@ -3,16 +3,16 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>An execution of a plain crontab line, as the node that planned it reports it.</summary>
-/// <param name="StartedAt">Of the attempt that is running; null: none is.</param>
-/// <param name="End">Null: it has not ended.</param>
+/// <summary>An execution of a per-node crontab line, as reported by the node that planned it.</summary>
+/// <param name="StartedAt">The start time of the running attempt, or null if none is running.</param>
+/// <param name="End">Null until the execution has ended.</param>
 public sealed record LocalRun(OpenExecution Execution, DateTimeOffset? StartedAt, LastOutcome? End)
 {
     public JobId Job => Execution.Id.Job;
 }
 
-/// <summary>What became of a node's plain crontab lines, oldest first. Delivering it twice changes nothing.</summary>
-/// <param name="Records">For the history, with output.</param>
+/// <summary>The results of a node's per-node crontab lines, oldest first. Delivery is idempotent.</summary>
+/// <param name="Records">The attempt records for the history, with output.</param>
 public sealed record LocalResults(ImmutableArray<LocalRun> Runs, ImmutableArray<SkipRecord> Skips, ImmutableArray<AttemptRecord> Records)
 {
     public static readonly LocalResults None = new([], [], []);

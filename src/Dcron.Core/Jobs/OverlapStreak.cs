@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>One overlap is the job's policy at work. Several in a row mean that it hangs, or never gets to finish.</summary>
+/// <summary>Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or never gets to finish.</summary>
 public static class OverlapStreak
 {
     private const int Length = 3;
@@ -15,8 +15,8 @@ public static class OverlapStreak
     /// <summary>Whether the text came from <see cref="Describe"/>.</summary>
     public static bool IsDescription(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <param name="last">Newest first.</param>
-    /// <returns>Null: the latest outcomes are no streak.</returns>
+    /// <param name="last">The job's latest outcomes, newest first.</param>
+    /// <returns>Null if the latest outcomes are not a streak.</returns>
     public static string? Describe(ImmutableArray<LastOutcome> last)
     {
         if (last.TakeWhile(end => Counts(end.Outcome, end.Reason)).Count() < Length) return null;

@@ -4,22 +4,22 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A pause of every job that has a label, or of all jobs; also of those that are defined, or get the label, while it lasts.</summary>
-/// <param name="Label">Null: all jobs.</param>
-/// <param name="By">Who asked for it, as they called themselves; empty: not said.</param>
-/// <param name="Until">When it ends by itself; null: when it is lifted.</param>
+/// <summary>Pauses all jobs, or all jobs with a label. It also applies to jobs that are created or labelled while it lasts.</summary>
+/// <param name="Label">Null to pause all jobs.</param>
+/// <param name="By">The self-reported name of the author, or empty if none was given.</param>
+/// <param name="Until">When the pause expires, or null if it lasts until it is removed.</param>
 public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTimeOffset At, DateTimeOffset? Until)
 {
-    /// <summary>The name of the rule that pauses all jobs.</summary>
+    /// <summary>The ID of the rule that pauses all jobs.</summary>
     public const string AllJobs = "all";
 
-    /// <summary>An authenticated administrator set it.</summary>
+    /// <summary>Whether an authenticated administrator set the rule.</summary>
     public bool ByAdministrator { get; init; }
 
-    /// <summary>What it is called: the same label gives the same name, so there is one rule for each.</summary>
+    /// <summary>The ID is derived from the label, so each label has at most one rule.</summary>
     public string Id => IdOf(Label);
 
-    /// <summary>What it pauses, for people.</summary>
+    /// <summary>A description of the paused jobs, for display.</summary>
     public string Covers => Label is { } label ? $"all jobs with label {label}" : "all jobs";
 
     public static string IdOf(JobLabel? label) =>
@@ -29,12 +29,12 @@ public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTi
 }
 
 /// <summary>All pause rules at one moment.</summary>
-/// <param name="Version">Grows by one with each change.</param>
+/// <param name="Version">Increases by one with each change.</param>
 public sealed record PauseRules(long Version, ImmutableArray<PauseRule> Rules)
 {
     public static readonly PauseRules None = new(0, []);
 
-    /// <summary>The rule that holds the job: the one of all jobs before one of a label, the older before the newer.</summary>
+    /// <summary>The rule that pauses the job. The rule for all jobs takes precedence over label rules, and older rules over newer ones.</summary>
     public PauseRule? For(JobDefinition job) =>
         Rules.IsEmpty ? null : Rules.Where(r => r.Holds(job)).OrderBy(r => r.Label is not null).ThenBy(r => r.At).FirstOrDefault();
 

@@ -3,8 +3,8 @@ using System.Numerics;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>How the last executions of a job ended, newest first: as many as one number holds, since there may be a hundred thousand jobs.</summary>
-/// <param name="Packed">Three bits each, the newest lowest; durable.</param>
+/// <summary>A job's latest outcomes, newest first. They are packed into one number, because a cluster may have 100,000 jobs.</summary>
+/// <param name="Packed">Three bits per outcome, with the newest in the lowest bits. This layout is persisted.</param>
 public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcome>
 {
     public const int Kept = 20;

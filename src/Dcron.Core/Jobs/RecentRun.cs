@@ -3,17 +3,17 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A run by hand that was accepted: the same request again is answered with it, and one that asks for something else is refused.</summary>
-/// <param name="Fingerprint">Of what was asked for.</param>
+/// <summary>An accepted manual run, kept for idempotency. An identical request returns this run, and a conflicting one is rejected.</summary>
+/// <param name="Fingerprint">A hash of the request's options.</param>
 public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
 {
-    /// <summary>When it was accepted; without it, its due time.</summary>
+    /// <summary>When the run was accepted. Defaults to its due time.</summary>
     public DateTimeOffset At { get; init; } = Execution.Due;
 
-    /// <summary>A job remembers this many.</summary>
+    /// <summary>The maximum number of runs that a job remembers.</summary>
     public const int Max = 100;
 
-    /// <summary>And none longer than this.</summary>
+    /// <summary>How long a run is remembered.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromHours(24);
 
     /// <param name="inPlaceOf">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
@@ -26,7 +26,7 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
         return unchecked((long)hash);
     }
 
-    /// <summary>The runs to be remembered once this one is among them, newest first.</summary>
+    /// <summary>Prepends a run, and drops those that exceed the age or count limit.</summary>
     internal static ImmutableArray<RecentRun> With(ImmutableArray<RecentRun> runs, RecentRun added, DateTimeOffset now) =>
         [added, .. runs.Where(r => r.At > now - Longest).Take(Max - 1)];
 

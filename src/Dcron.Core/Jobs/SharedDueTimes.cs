@@ -5,14 +5,14 @@ namespace Dcron.Core.Jobs;
 /// <summary>The due times of many jobs in one range, computed once for all jobs that are due at the same times. Not thread-safe.</summary>
 public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
 {
-    // They are held in memory.
+    // These limits bound memory use.
     private const int MaxOfOneJob = 500_000;
     private const int MaxInAll = 8_000_000;
 
     private readonly Dictionary<JobDefinition, long[]?> known = new(new SameTimes());
     private int computed;
 
-    /// <summary>As <see cref="DueTimes.Between"/>, in Unix seconds. Null: there are too many, or a calendar may move them.</summary>
+    /// <summary>Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may move them.</summary>
     public long[]? Of(JobDefinition job)
     {
         if (job.OnExcluded != OnExcluded.Skip) return null;
@@ -25,7 +25,7 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
         return known[job] = found.Count > MaxOfOneJob ? null : [.. found];
     }
 
-    /// <summary>Equates jobs that are due at the same times, calendars aside.</summary>
+    /// <summary>Treats jobs as equal if they have the same due times, ignoring calendars.</summary>
     internal sealed class SameTimes : IEqualityComparer<JobDefinition>
     {
         public bool Equals(JobDefinition? x, JobDefinition? y) =>

@@ -3,7 +3,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>An execution of a <see cref="SteadyJob"/> with its one attempt. Instants are ticks: a million may be armed, at 40 bytes each.</summary>
+/// <summary>A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a million may be armed.</summary>
 public readonly record struct SteadyFire(string Node, Incarnation On, long Due, long StartAt, long PlannedAt)
 {
     internal static SteadyFire Of(OpenAttempt attempt) =>
@@ -23,12 +23,12 @@ public readonly record struct SteadyFire(string Node, Incarnation On, long Due, 
     private static DateTimeOffset Instant(long ticks) => new(ticks, TimeSpan.Zero);
 }
 
-/// <summary>An execution of a <see cref="SteadyJob"/> has succeeded.</summary>
+/// <summary>A successful execution of a <see cref="SteadyJob"/>.</summary>
 public readonly record struct SteadyEnd(JobId Job, long Revision, SteadyFire Fire, AttemptResult Result, DateTimeOffset At)
 {
     public AttemptId Attempt => Fire.IdIn(Job);
 
-    /// <summary>What the journal keeps of it, in this order.</summary>
+    /// <summary>The journal events for this result, in write order.</summary>
     public (JobEvent.AttemptFinished Finished, JobEvent.ExecutionEnded Ended) ToEvents()
     {
         var attempt = Attempt;

@@ -5,7 +5,7 @@ namespace Dcron.Core.Jobs;
 /// <param name="Through">The last due time that a lost write may have armed on an executor.</param>
 public sealed record StoreRollback(DateTimeOffset At, DateTimeOffset Through)
 {
-    // For clock skew between nodes, and for what the scheduler armed while it was stopping.
+    // Allows for clock skew between nodes, and for attempts that the scheduler armed while it was stopping.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
     public static StoreRollback Of(DateTimeOffset at, TimeSpan armAhead) => new(at, JobState.WholeSecond(at + armAhead + Margin));

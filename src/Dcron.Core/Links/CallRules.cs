@@ -4,7 +4,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Core.Links;
 
-/// <summary>Whom a hub turns away. Pure. Null: nothing speaks against it.</summary>
+/// <summary>Decides whether a gateway rejects a linked executor. A null result means that it is not rejected.</summary>
 public static class CallRules
 {
     private const int MaxName = 64;
@@ -13,8 +13,8 @@ public static class CallRules
 
     private static readonly string TooLarge = $"its tags exceed {MaxBytes} bytes; shorten dcron.node.tags";
 
-    /// <summary>By what it says of itself.</summary>
-    /// <param name="certified">What its certificate says; null: the cluster is open.</param>
+    /// <summary>Validates the identity and tags that the executor presents.</summary>
+    /// <param name="certified">The identity in its certificate, or null if the cluster does not use certificates.</param>
     public static string? RefuseCaller(LinkedNode node, NodeIdentity? certified) =>
         node.Name.Length is 0 or > MaxName || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-') ? "its node name is not valid"
         : certified is not null && !certified.Covers(node.Name)
@@ -25,22 +25,22 @@ public static class CallRules
         : node.Version.Any(char.IsControl) ? ControlCharacters
         : RefuseTags(node.Tags);
 
-    /// <summary>Also for the tags that a node reports after a reload.</summary>
+    /// <summary>Also used for the tags that a node reports after a reload.</summary>
     public static string? RefuseTags(ImmutableSortedDictionary<string, string> tags) =>
         LinkedNode.BytesOf(tags) > MaxBytes ? TooLarge : tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl)) ? ControlCharacters : null;
 
     public static LinkRefused NameTaken(string name) => new($"another node is already named {name}; if this persists, set dcron.node.name", IsFinal: false);
 
-    /// <summary>By the roll, when it calls and whenever that changes.</summary>
-    /// <param name="wasAdmitted">By this hub.</param>
-    /// <param name="isThere">Whether a member, or a linked executor that is heard, has a name.</param>
+    /// <summary>Checks the executor against the registry, when it connects and whenever the registry changes.</summary>
+    /// <param name="wasAdmitted">Whether this gateway had admitted the executor.</param>
+    /// <param name="isThere">Returns whether a member or a connected linked executor already uses a name.</param>
     public static LinkRefused? Refuse(LinkedNode node, ExecutorRegistry roll, bool wasAdmitted, Func<string, bool> isThere)
     {
         if (roll.Barred.TryGetValue(node.Process, out var why)) return new LinkRefused($"it was removed from the cluster: {why}", IsFinal: true);
         if (roll.Nodes.TryGetValue(node.Process, out var listed))
             return listed.Name == node.Name ? null : new LinkRefused("it claims the identity of another node", IsFinal: true);
         if (wasAdmitted) return new LinkRefused("it was removed from the cluster", IsFinal: true);
-        // This copy of the roll may be behind: the scheduler judges.
+        // This copy of the registry may be stale, so leave the decision to the scheduler.
         if (node.Ticket != 0) return null;
         if (isThere(node.Name)) return NameTaken(node.Name);
         return roll.Bytes + node.Bytes() <= ExecutorRegistry.MaxBytes ? null : new LinkRefused(

@@ -3,14 +3,11 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// The scheduler's judgement of linked executors, by what the hubs tell: who is admitted, by which hub each is reached, who is barred, and when the
-/// work of one may move. That is one warrant after every hub has said that it confirms it no longer. Pure.
-/// </summary>
-/// <param name="own">The hub of the scheduler's node.</param>
+/// <summary>Manages linked executors from the gateways' reports: which are admitted or barred, which gateway reaches each, and when an executor's work may move. Work moves one lease period after every gateway has stopped renewing its lease. This class does no I/O.</summary>
+/// <param name="own">The gateway on the active scheduler's node.</param>
 public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan lease, LinkTimeouts patience)
 {
-    /// <summary>A hub that has not answered for more seconds may hear whom nobody else does.</summary>
+    /// <summary>A gateway that has been silent for more seconds than this may have executors that no other gateway reaches.</summary>
     private const int AnswersWithin = 2;
 
     private readonly Dictionary<Incarnation, Hub> hubs = [];
@@ -22,7 +19,7 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
 
     public ExecutorRegistry Roll { get; private set; } = ExecutorRegistry.Empty;
 
-    /// <summary>Takes what is in the journal.</summary>
+    /// <summary>Applies a change that has been written to the journal.</summary>
     public void Apply(RegistryChange change)
     {
         Roll = Roll.With(change);
@@ -36,7 +33,7 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
         }
     }
 
-    /// <summary>All processes that could confirm a warrant.</summary>
+    /// <summary>Sets the scheduler nodes to expect reports from: all that could renew an execution lease.</summary>
     public void Await(IEnumerable<Incarnation> schedulerNodes)
     {
         HashSet<Incarnation> all = [own, .. schedulerNodes];
@@ -47,15 +44,15 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
     public void Note(ConnectionsReport told)
     {
         if (!hubs.TryGetValue(told.From, out var before)) return;
-        // After a cut the executors, too, need a moment to come back.
+        // After a network partition, the executors also need time to reconnect.
         if (seconds - before.HeardAt > AnswersWithin) absentSince.Clear();
         hubs[told.From] = new Hub(told, told.Absent.ToDictionary(a => a.Process), seconds);
     }
 
-    /// <summary>A second has passed.</summary>
+    /// <summary>Called once per second.</summary>
     public void Tick() => seconds++;
 
-    /// <summary>Those that are reached otherwise than when this was last asked, each with its hub; null: none hears it.</summary>
+    /// <summary>The executors whose route has changed since the last call, each with its gateway. The gateway is null if none reaches it.</summary>
     public List<(LinkedNode Node, Incarnation? Hub)> TakeRoutes()
     {
         List<(LinkedNode, Incarnation?)> changed = [];
@@ -70,9 +67,9 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
         return changed;
     }
 
-    /// <summary>What is to be written next; null: nothing.</summary>
-    /// <param name="now">By a clock that only goes forward.</param>
-    /// <param name="listNumber">Of the list of scheduler nodes; 0: there is none.</param>
+    /// <summary>The next registry change to write, or null if there is none.</summary>
+    /// <param name="now">The time on a monotonic clock.</param>
+    /// <param name="listNumber">The version of the membership table, or 0 if there is none.</param>
     public RegistryStep? Decide(TimeSpan now, long listNumber)
     {
         Dictionary<Incarnation, string> bars = [];
@@ -97,7 +94,7 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
         return new RegistryStep(change, [.. gone]);
     }
 
-    // A refusal goes by the journal as well, which refuses a scheduler whose term is over.
+    // Rejections also go through the journal, which fences a scheduler whose term has ended.
     private List<LinkedNode> Answer(Dictionary<Incarnation, string> bars)
     {
         var (added, bytes) = (new List<LinkedNode>(), Roll.Bytes);
@@ -136,7 +133,7 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
 
     private static bool Misses(Hub hub, LinkedNode node) => hub.Absent.ContainsKey(node.Process);
 
-    // Its own word, or a port that most find closed while none has a line.
+    // An executor has stopped if it announced its shutdown, or if most gateways find its port closed and none is connected to it.
     private Absence? EndOf(LinkedNode node)
     {
         var ends = hubs.Values.Select(hub => hub.Absent.GetValueOrDefault(node.Process)).Where(absence => absence?.StoppedBy is not null).ToList();
@@ -144,7 +141,7 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
         return 2 * ends.Count > hubs.Count && hubs.Values.All(hub => Misses(hub, node)) ? ends.MaxBy(end => end!.StoppedBy) : null;
     }
 
-    // A scheduler that is cut off itself must not take everybody out in its last seconds.
+    // Requires fresh reports from all gateways, so that an isolated scheduler does not down every executor just before it stops.
     private bool IsOverdue(LinkedNode node)
     {
         absentSince.TryAdd(node.Process, seconds);
@@ -161,5 +158,5 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
     private sealed record Hub(ConnectionsReport Told, Dictionary<Incarnation, Absence> Absent, long? HeardAt);
 }
 
-/// <param name="Ends">What is known of each that is gone by this change.</param>
+/// <param name="Ends">How each executor that this change removes has stopped.</param>
 public sealed record RegistryStep(RegistryChange Change, ImmutableArray<Absence> Ends);

@@ -3,13 +3,10 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// The linked executors that belong to the cluster. The scheduler keeps it in the journal; each scheduler node has a copy, and confirms the
-/// warrants of those that it admits. One that is taken out stays on it, barred, for as long as it may still start work.
-/// </summary>
+/// <summary>The linked executors that belong to the cluster. The scheduler keeps the registry in the journal, and each scheduler node uses a copy to renew the leases of admitted executors. A downed executor stays listed as barred while it may still start work.</summary>
 public sealed class ExecutorRegistry
 {
-    /// <summary>The whole roll travels in one message, and so does the list of nodes.</summary>
+    /// <summary>The whole registry must fit into one message, and so must the list of nodes.</summary>
     public const int MaxBytes = 3_000_000;
 
     public static readonly ExecutorRegistry Empty = new(0, [], []);
@@ -22,21 +19,21 @@ public sealed class ExecutorRegistry
 
     public long Version { get; }
 
-    /// <summary>The barred ones too.</summary>
+    /// <summary>All registered executors, including barred ones.</summary>
     public IReadOnlyDictionary<Incarnation, LinkedNode> Nodes => nodes;
 
-    /// <summary>Why each was taken out.</summary>
+    /// <summary>The barred executors, each with the reason why it was downed.</summary>
     public IReadOnlyDictionary<Incarnation, string> Barred => barred;
 
-    /// <summary>Those that are not barred, by name.</summary>
+    /// <summary>The executors that are not barred, by name.</summary>
     public IReadOnlyDictionary<string, LinkedNode> Admitted => field ??= nodes.Values.Where(n => !barred.ContainsKey(n.Process)).ToDictionary(n => n.Name);
 
     public int Bytes { get; private init; }
 
-    /// <summary>What makes this roll of the empty one.</summary>
+    /// <summary>The whole registry as a change from the empty one.</summary>
     public RegistryChange Whole() => new(0, Version, [.. nodes.Values], [.. barred.Select(b => new Bar(b.Key, b.Value))], []);
 
-    /// <summary>The next roll; this one where the change is for another.</summary>
+    /// <summary>Applies a change. Returns this registry unchanged if the change is for another version.</summary>
     public ExecutorRegistry With(RegistryChange change)
     {
         if (change.Version == Version || (change.Since != 0 && change.Since != Version)) return this;
@@ -55,9 +52,9 @@ public sealed class ExecutorRegistry
     }
 }
 
-/// <summary>An entry of the roll's journal.</summary>
-/// <param name="Since">The version that it changes; 0: it is the whole roll.</param>
-/// <param name="Gone">These can start nothing any more.</param>
+/// <summary>An entry in the registry's journal.</summary>
+/// <param name="Since">The version that the change applies to, or 0 if it contains the whole registry.</param>
+/// <param name="Gone">The executors to remove, which can no longer start work.</param>
 public sealed record RegistryChange(long Since, long Version, ImmutableArray<LinkedNode> Added, ImmutableArray<Bar> Barred, ImmutableArray<Incarnation> Gone);
 
 /// <param name="Why">A clause, such as "it has crashed".</param>

@@ -2,16 +2,13 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// Whose word a linked executor's warrant needs: that of every scheduler node which any of its hubs sees. The view of the latest term counts on when
-/// its line breaks, so that a part of the cluster which was left behind can never confirm by itself.
-/// </summary>
+/// <summary>Tracks the scheduler nodes that must confirm a linked executor's lease: all that any of its gateways sees. The view of the latest term still counts after its connection breaks, so that a partitioned remnant of the cluster can never confirm alone.</summary>
 public sealed class GatewayViews
 {
     private readonly Dictionary<string, GatewayView> open = [];
     private GatewayView? latest;
 
-    /// <summary>The lowest address first.</summary>
+    /// <summary>The gateways' addresses, lowest first.</summary>
     public ImmutableArray<string> Hubs { get; private set; } = [];
 
     public ImmutableArray<string> Coming { get; private set; } = [];
@@ -28,7 +25,7 @@ public sealed class GatewayViews
     public void Closed(string hub)
     {
         if (!open.Remove(hub) || latest is null) return;
-        // The last word of a hub that died must not stand above those of the living.
+        // Prefer a connected gateway's view to the last view of one that has died.
         latest = open.Values.FirstOrDefault(view => view.Term == latest.Term) ?? latest;
         Gather(latest);
     }

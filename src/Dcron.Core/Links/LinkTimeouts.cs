@@ -1,13 +1,13 @@
 namespace Dcron.Core.Links;
 
-/// <summary>How long silence on a link is borne, in seconds. They are counted as they pass: a stopped process holds that time against nobody.</summary>
-/// <param name="Silent">A line that is quiet for longer does not count.</param>
-/// <param name="Absent">An executor none of whose lines has counted for longer is taken out.</param>
+/// <summary>Link timeouts in seconds. They are counted in ticks, so the time during which the local process was suspended does not count.</summary>
+/// <param name="Silent">A connection that is silent for longer counts as unavailable.</param>
+/// <param name="Absent">An executor without an available connection for longer is downed.</param>
 public sealed record LinkTimeouts(int Silent, int Absent)
 {
-    /// <summary>A line that is quiet for longer is closed: a new one is there sooner than TCP tries again.</summary>
+    /// <summary>A connection that is silent for longer is closed, because reconnecting is faster than TCP retransmission.</summary>
     public int Broken => Silent + 2;
 
-    /// <summary>Over what time so many dial a scheduler node that has come, so that it has 2 ms for each handshake.</summary>
+    /// <summary>The period over which executors connect to a new scheduler node, which allows it 2 ms per handshake.</summary>
     public static TimeSpan SpreadOf(int executors) => TimeSpan.FromSeconds(executors / 500);
 }

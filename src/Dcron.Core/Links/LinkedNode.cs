@@ -5,28 +5,28 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>One process of an executor that dials in, and is no member of gossip.</summary>
-/// <param name="Address">Host and port, for people.</param>
-/// <param name="Version">The release of its program.</param>
-/// <param name="Warrant">For so long it goes on starting work after it was last confirmed.</param>
+/// <summary>One process of a linked executor, which connects to the gateways and does not take part in gossip.</summary>
+/// <param name="Address">The host and port, for display.</param>
+/// <param name="Version">The Dcron release that it runs.</param>
+/// <param name="Warrant">How long it continues to start work after its last lease renewal.</param>
 public sealed record LinkedNode(
     Incarnation Process, string Name, string Address, ImmutableSortedDictionary<string, string> Tags, string Version, TimeSpan Warrant)
 {
-    /// <summary>Processes of members have numbers of 32 bits, so none of these is a member's.</summary>
+    /// <summary>Members have 32-bit process IDs, so IDs from this value up never collide with theirs.</summary>
     public const long FirstProcess = 1L << 32;
 
-    /// <summary>The version of the roll that admitted it; 0: none has. A process takes one ticket in its life.</summary>
+    /// <summary>The registry version that admitted the process, or 0 if none has. A process is admitted only once.</summary>
     public long Ticket { get; init; }
 
-    /// <summary>The number of the list of scheduler nodes at that time; 0: there was none.</summary>
+    /// <summary>The version of the membership table at admission, or 0 if there was none.</summary>
     public long ListNumber { get; init; }
 
-    /// <summary>No less than it takes in a message.</summary>
+    /// <summary>An upper bound of its serialized size.</summary>
     public int Bytes() => 80 + Name.Length + Address.Length + Version.Length + BytesOf(Tags);
 
     public static int BytesOf(ImmutableSortedDictionary<string, string> tags) => tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
 
-    /// <summary>Whether scheduler nodes from before the cluster began anew may live behind a cut, and still confirm it.</summary>
+    /// <summary>Whether scheduler nodes from before the cluster was re-formed may still be running behind a network partition and renewing its lease.</summary>
     public bool MayFollowOthers(MemberList? list) =>
         list is not null && list.Changes.Any(c => c is { Kind: ListChangeKind.Founded, Free: false } && c.Number > ListNumber);
 }

@@ -3,16 +3,16 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>The names that a gateway keeps refusing because a running node has them, as after a machine was cloned. Pure.</summary>
+/// <summary>Tracks the names that a gateway keeps rejecting because a running node uses them, for example after a machine was cloned.</summary>
 public sealed class NameClashes(LinkTimeouts timeouts)
 {
-    /// <summary>A refused executor calls again every second.</summary>
+    /// <summary>A rejected executor retries every second, so this much silence ends the clash.</summary>
     private const int OverAfterSeconds = 10;
 
     private readonly Dictionary<string, Clash> byName = [];
     private long seconds;
 
-    /// <summary>The problem by the node's name. The successor of a crashed process is refused too, but only until that counts as silent.</summary>
+    /// <summary>The problems by node name. Brief clashes are ignored, because a crashed process's successor is also rejected until the old connection times out.</summary>
     public ImmutableDictionary<string, string> Problems =>
         byName.Where(one => one.Value.Last - one.Value.First > timeouts.Broken).ToImmutableDictionary(one => one.Key, one =>
             $"The machine at {one.Value.Host} is rejected, and runs only its plain crontab lines, without history. Stop dcrond there. "
@@ -24,7 +24,7 @@ public sealed class NameClashes(LinkTimeouts timeouts)
         else if (byName.Count < NodeProblems.MaxCauses) byName[name] = new Clash(host, seconds, seconds);
     }
 
-    /// <summary>A second has passed.</summary>
+    /// <summary>Called once per second.</summary>
     public void Tick()
     {
         seconds++;

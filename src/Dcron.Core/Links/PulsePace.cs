@@ -1,9 +1,7 @@
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// When a linked executor asks for its warrant. Pulses are all that an idle link costs, so thousands of them are made cheap by a longer warrant.
-/// </summary>
-/// <param name="seconds">From one to the next.</param>
+/// <summary>Decides when a linked executor renews its execution lease. Renewals are the only cost of an idle link, so a longer lease makes thousands of links cheap.</summary>
+/// <param name="seconds">The interval between renewals.</param>
 public sealed class PulsePace(int seconds)
 {
     private const int MaxSeconds = 10;
@@ -12,11 +10,11 @@ public sealed class PulsePace(int seconds)
     private int left;
     private long toldOffset;
 
-    /// <summary>Three within a warrant, so that one may be lost.</summary>
+    /// <summary>Three renewals per lease period, so that one may be lost.</summary>
     public static int SecondsFor(TimeSpan lease) => (int)Math.Clamp(lease.TotalSeconds / 3, 1, MaxSeconds);
 
-    /// <summary>Asked each second. A clock that was set is told at once: after a crash it says what may have started.</summary>
-    /// <param name="stamp">Milliseconds on a clock that nobody sets.</param>
+    /// <summary>Called each second. A clock jump is reported at once, because after a crash the reported clock determines which attempts may have started.</summary>
+    /// <param name="stamp">Milliseconds on a monotonic clock.</param>
     public bool TakeDue(bool hasWarrant, DateTimeOffset now, long stamp)
     {
         var offset = now.ToUnixTimeMilliseconds() - stamp;

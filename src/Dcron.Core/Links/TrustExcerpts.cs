@@ -4,7 +4,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Core.Links;
 
-/// <summary>Who belongs to a cluster, as far as a linked executor must know: all but the other executors that are in good standing.</summary>
+/// <summary>The part of the cluster's trust list that a linked executor needs: everything except other executors that are not revoked.</summary>
 public sealed class TrustExcerpts(ClusterTrust whole)
 {
     private readonly ImmutableArray<TrustedNode> common = [.. whole.Nodes.Where(ConcernsAll)];

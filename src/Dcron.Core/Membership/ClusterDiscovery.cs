@@ -3,23 +3,23 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>How a scheduler node that is in no cluster finds one, and when it may begin one: where nobody lives who belongs to it.</summary>
-/// <param name="seeds">Addresses where a cluster may live that keeps no list yet.</param>
-/// <param name="mayPause">A node that is silent for no longer than this lives.</param>
+/// <summary>Decides whether a scheduler node outside a cluster joins one or forms a new one. It forms one only if no member is alive.</summary>
+/// <param name="seeds">Addresses at which a cluster without a membership table may be running.</param>
+/// <param name="mayPause">The longest silence after which a node still counts as alive.</param>
 internal sealed class ClusterDiscovery(ListedNode self, string clusterName, ImmutableArray<string> seeds, TimeSpan mayPause)
 {
-    /// <summary>A node whose beat has not moved for so long is not there.</summary>
+    /// <summary>A node whose heartbeat has not advanced for this long counts as dead.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
 
-    /// <summary>The same where a new process has the place of each.</summary>
+    /// <summary>The shorter timeout for when a new process has taken over each node's address.</summary>
     private static readonly TimeSpan QuietInPlace = TimeSpan.FromSeconds(3);
 
-    /// <summary>A cluster that keeps no list may live at the seeds, and takes a while to let somebody in.</summary>
+    /// <summary>A cluster without a membership table may be running at the seeds, and can be slow to admit a node.</summary>
     private static readonly TimeSpan AskSeedsFor = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan JoinAgain = TimeSpan.FromSeconds(5);
 
-    /// <summary>The same where one has shown itself that was not asked.</summary>
+    /// <summary>The shorter retry interval for when a new address has appeared.</summary>
     private static readonly TimeSpan JoinOthers = TimeSpan.FromSeconds(1);
 
     private ImmutableArray<string> asked = [];
@@ -29,20 +29,20 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
 
     public SearchStep? Next(MemberList? list, MembershipObservation look, HeartbeatMonitor beats, RevokedNodes revoked, TimeSpan now)
     {
-        // Whoever has just written a list is about to show that it lives.
+        // Restart the wait after a table change, because its writer is about to send a heartbeat.
         if (since is null || list?.Number != listed) (since, listed) = (look.StartedAt, list?.Number);
         if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.OfAnother(list.Name, clusterName));
         var lately = now - MembershipCoordinator.LookCounts - look.Took;
         // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
         var members = beats.All.Where(b => b.Belongs && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)).ToList();
         var living = members.FindAll(b => beats.MovedAt(b.Node.Process) > lately);
-        // One that was taken out lives until it has read that.
+        // A downed node keeps sending heartbeats until it reads that it was downed.
         living.RemoveAll(b => list?.TakingOut(b.Node.Process) is not null);
         if (living.Find(b => b.Node.Address == self.Address) is { } twin)
             return new SearchStep.GiveUp(
                 $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
                 + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine");
-        // One that lives but does not reach the store could let nobody in who may go on, nor go on itself.
+        // Only nodes with a store heartbeat matter. One that cannot reach the store can neither continue nor admit a node that could.
         if (living.Count > 0) return Join([.. living.Select(b => b.Node.Address)], now);
 
         var quiet = look.StartedAt - QuietSince(members, beats, since.Value);
@@ -60,11 +60,11 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
         return quiet >= (areDead ? QuietInPlace : Quiet) ? new SearchStep.Found("none of the previous scheduler nodes was still running", areDead) : null;
     }
 
-    // The last sign of life of anybody who belongs.
+    // The time of the last heartbeat of any member.
     private static TimeSpan QuietSince(List<ListBeat> members, HeartbeatMonitor beats, TimeSpan since) =>
         members.Select(b => beats.MovedAt(b.Node.Process) ?? since).Append(since).Max();
 
-    // Whoever had that port has given it back: another process looks for a cluster there.
+    // If another process is searching for a cluster from that address, the previous one must have released its port.
     private bool IsTaken(string address, Incarnation by, HeartbeatMonitor beats) =>
         address == self.Address
         || beats.All.Any(b => !b.Belongs && b.Node.Address == address && b.Node.Process != by && beats.MovedAt(b.Node.Process) is not null);
@@ -81,7 +81,7 @@ internal abstract record SearchStep
 {
     public sealed record Join(ImmutableArray<string> Addresses) : SearchStep;
 
-    /// <param name="AllAreDead">Of the scheduler nodes that there were, none can be alive.</param>
+    /// <param name="AllAreDead">Whether all previous scheduler nodes are known to be dead.</param>
     public sealed record Found(string Why, bool AllAreDead) : SearchStep;
 
     public sealed record GiveUp(string Why) : SearchStep;

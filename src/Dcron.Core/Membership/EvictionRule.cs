@@ -4,7 +4,7 @@ namespace Dcron.Core.Membership;
 public static class EvictionRule
 {
     /// <param name="schedulers">The scheduler nodes in this node's own cluster state.</param>
-    /// <param name="answers">What scheduler nodes have answered in this round.</param>
+    /// <param name="answers">The scheduler nodes' answers in this round.</param>
     /// <param name="isQuarantined">A scheduler node has quarantined this node, and none has confirmed it since.</param>
     public static EvictionVerdict Judge(IReadOnlyList<KnownScheduler> schedulers, IReadOnlyList<MembershipAnswer> answers, bool isQuarantined)
     {
@@ -17,10 +17,10 @@ public static class EvictionRule
     }
 }
 
-/// <param name="Address">As host:port.</param>
+/// <param name="Address">The address as host:port.</param>
 public sealed record KnownScheduler(string Address, bool IsDown, bool IsReachable);
 
-/// <param name="Address">Of the scheduler node that answered, as host:port.</param>
+/// <param name="Address">The answering scheduler node, as host:port.</param>
 public sealed record MembershipAnswer(string Address, bool IsMember);
 
 public enum EvictionVerdict
@@ -31,6 +31,6 @@ public enum EvictionVerdict
     /// <summary>No scheduler node has it as a member.</summary>
     Removed,
 
-    /// <summary>Only scheduler nodes that it will never learn of have it as a member. They cannot come up while it stays.</summary>
+    /// <summary>Only scheduler nodes that it will never learn of list it as a member. They cannot become Up while it stays.</summary>
     Stranded,
 }

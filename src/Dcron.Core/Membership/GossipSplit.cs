@@ -2,10 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Finds members that live and are reachable, but between which no gossip flows. Akka ignores gossip from unknown members, so this lasts for ever
-/// once the only node that knew both sides has died. The failure detector does not notice it, because heartbeats are answered to anybody.
-/// </summary>
+/// <summary>Detects members that are alive and reachable but exchange no gossip. Akka ignores gossip from unknown members, so the split is permanent once the only node that knew both sides has died. The failure detector misses it, because nodes answer heartbeats from any sender.</summary>
 internal sealed class GossipSplit(ListedNode self)
 {
     /// <summary>Gossip would have introduced a new member long before this.</summary>
@@ -18,8 +15,8 @@ internal sealed class GossipSplit(ListedNode self)
     private TimeSpan? unseenSince;
     private TimeSpan? joiningSince;
 
-    /// <summary>Why this node, which is in the table, must end; null: it need not.</summary>
-    /// <param name="isQuiet">No member is silent or refuses connections.</param>
+    /// <summary>Why this node, which is in the membership table, must shut down. Null if it can stay.</summary>
+    /// <param name="isQuiet">Whether no member is silent or refusing connections.</param>
     public string? WhyEnd(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isQuiet, TimeSpan now)
     {
         var own = gossip.Find(self.Process);
@@ -37,7 +34,7 @@ internal sealed class GossipSplit(ListedNode self)
     public ImmutableArray<ListedNode> Unseen(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isQuiet, TimeSpan now)
     {
         ImmutableArray<ListedNode> unseen = [.. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))];
-        // Only the side of the first node stays. The others may know that node, and then see no reason to end by themselves.
+        // Only the first node's side survives. The other side may know that node, and would then not shut down by itself.
         unseenSince = Since(unseenSince, !unseen.IsEmpty && apartSince is null && isQuiet && gossip.Unheard.IsEmpty, beats, now);
         return now - unseenSince > UnseenFor ? unseen : [];
     }

@@ -3,19 +3,17 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>The members of the cluster as gossip tells this node.</summary>
-/// <param name="Nodes">Those of all roles, this one included; none where it is in no cluster.</param>
-/// <param name="Silent">
-/// Who has not been heard for a while by the part of the cluster that this node belongs to; null: it belongs to none, since others do not hear it.
-/// </param>
+/// <summary>The cluster members as this node sees them through gossip.</summary>
+/// <param name="Nodes">The nodes of all roles, including this one. Empty if this node is not in a cluster.</param>
+/// <param name="Silent">The nodes that this node's part of the cluster has been unable to reach for a while. Null if this node is itself unreachable and belongs to no part.</param>
 public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet<Incarnation>? Silent)
 {
     public static readonly GossipView None = new([], []);
 
-    /// <summary>Whom this node itself does not hear now, for however short a time.</summary>
+    /// <summary>Members that this node cannot reach, however briefly.</summary>
     public ImmutableHashSet<Incarnation> Unheard { get; init; } = [];
 
-    /// <summary>No scheduler node is a member that does not know the list.</summary>
+    /// <summary>Whether all scheduler members use the membership table.</summary>
     public bool AllKeepList
     {
         get
@@ -34,7 +32,7 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
     }
 }
 
-/// <param name="KeepsList">Its version knows the list, and it reaches the store.</param>
+/// <param name="KeepsList">Whether its release supports the membership table and it can reach the store.</param>
 public sealed record SeenNode(ListedNode Node, bool Schedules, bool KeepsList, SeenStatus Status);
 
 public enum SeenStatus
@@ -42,7 +40,7 @@ public enum SeenStatus
     Joining = 1,
     Up = 2,
 
-    /// <summary>It goes in order.</summary>
+    /// <summary>It is shutting down gracefully.</summary>
     Leaving = 3,
 
     Down = 4,

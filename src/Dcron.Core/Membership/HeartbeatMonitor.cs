@@ -2,7 +2,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>Which nodes' signs of life move, as one's own looks at the store show it.</summary>
+/// <summary>Tracks which nodes' heartbeats advance, based on this node's reads of the store.</summary>
 internal sealed class HeartbeatMonitor
 {
     private const int MaxLooks = 100;
@@ -11,12 +11,12 @@ internal sealed class HeartbeatMonitor
     private readonly List<TimeSpan> looks = [];
     private TimeSpan? answeredAt;
 
-    /// <summary>The first look after this node last went without any for a while; null: it never has.</summary>
+    /// <summary>The time of the first observation after the latest gap, or null if there has been no gap.</summary>
     public TimeSpan? BackAt { get; private set; }
 
     public IEnumerable<ListBeat> All => seen.Values.Select(s => s.Beat);
 
-    /// <summary>Names of the nodes whose beats have not moved for as long as this one remembers.</summary>
+    /// <summary>The nodes whose heartbeats have not advanced in any retained observation.</summary>
     public IEnumerable<string> Lifeless => looks.Count < MaxLooks ? [] : seen.Values.Where(s => !(s.MovedAt > looks[0])).Select(s => s.Beat.Node.Name);
 
     public void Note(MembershipObservation look)
@@ -36,13 +36,13 @@ internal sealed class HeartbeatMonitor
         if (looks.Count > MaxLooks) looks.RemoveAt(0);
     }
 
-    /// <summary>The look that found it moved; null: none has.</summary>
+    /// <summary>The time of the last observation in which the heartbeat had advanced, or null if there is none.</summary>
     public TimeSpan? MovedAt(Incarnation process) => seen.TryGetValue(process, out var known) ? known.MovedAt : null;
 
-    /// <summary>Whether looks have shown for at least this long that it does not move, the first of them asked for no earlier than an instant.</summary>
+    /// <summary>Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least <paramref name="length"/>.</summary>
     public bool StandsStill(Incarnation process, TimeSpan from, TimeSpan length)
     {
-        // What that first look has found moved may have moved before the instant.
+        // A heartbeat seen in the first observation may predate `from`, so it does not count.
         var first = looks.FindIndex(l => l >= from);
         return first >= 0 && looks[^1] - looks[first] >= length && !(MovedAt(process) > looks[first]);
     }

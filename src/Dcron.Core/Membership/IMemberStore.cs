@@ -2,25 +2,22 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Where the scheduler nodes of a cluster keep their <see cref="MemberList"/>, beside the journal that they share. Every method throws when
-/// the store does not answer; what was sent may have been done all the same.
-/// </summary>
+/// <summary>Stores a cluster's <see cref="MemberList"/> next to its shared journal. Every method throws if the store does not respond, in which case the operation may still have been applied.</summary>
 public interface IMemberStore : IAsyncDisposable
 {
-    /// <summary>The store in words, for messages.</summary>
+    /// <summary>A description of the store, for messages.</summary>
     string Where { get; }
 
-    /// <summary>Leaves a sign of life and reads list and signs of all, in one call.</summary>
-    /// <param name="own">Null: only read.</param>
+    /// <summary>Writes this node's heartbeat, and reads the membership table and all heartbeats, in one call.</summary>
+    /// <param name="own">This node's heartbeat, or null to only read.</param>
     Task<StoredMembers> LookAsync(ListBeat? own, CancellationToken cancel);
 
-    /// <summary>Puts a list in the place of the one before it.</summary>
-    /// <param name="forgotten">Names of nodes whose beats are of no use any more.</param>
-    /// <returns>False: another list is there than that one; nothing was changed.</returns>
+    /// <summary>Replaces the membership table, provided that the stored one is its direct predecessor.</summary>
+    /// <param name="forgotten">The names of nodes whose heartbeats are no longer needed.</param>
+    /// <returns>False if the store has another version, in which case nothing was changed.</returns>
     Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel);
 }
 
-/// <param name="IsNew">Nothing has ever been scheduled from this store. Only said where there is no list.</param>
-/// <param name="OwnBeats">How many signs of life it has taken of the asking node's name, by its own count.</param>
+/// <param name="IsNew">Whether nothing has ever been scheduled from this store. Set only if there is no membership table.</param>
+/// <param name="OwnBeats">The store's count of heartbeats under the calling node's name.</param>
 public sealed record StoredMembers(MemberList? List, ImmutableArray<ListBeat> Beats, bool IsNew, long OwnBeats = 0);

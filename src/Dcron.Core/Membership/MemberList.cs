@@ -3,38 +3,32 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// The scheduler nodes that belong to a cluster, as its store has them. Whoever is on list n may replace it by list n+1, and the store takes
-/// one such list. Who reads that it is off the list ends.
-/// </summary>
-/// <param name="Cluster">Tells this cluster from one whose store was put in the place of this one's.</param>
-/// <param name="Name">What people call the cluster.</param>
-/// <param name="Members">Oldest on the list first.</param>
-/// <param name="Changes">The latest ones, oldest first.</param>
+/// <summary>The membership table: the scheduler nodes that belong to a cluster. Any member of version n may write version n+1, and the store accepts only one such write. A node that finds itself removed shuts down.</summary>
+/// <param name="Cluster">The cluster's unique ID, which reveals if the store was replaced by another cluster's.</param>
+/// <param name="Name">The cluster's display name.</param>
+/// <param name="Members">The members, oldest first.</param>
+/// <param name="Changes">The latest changes, oldest first.</param>
 public sealed record MemberList(string Cluster, string Name, long Number, ImmutableArray<ListedNode> Members, ImmutableArray<ListChange> Changes)
 {
     public const int MaxChanges = 20;
 
-    // Reasons of changes that are read again: they stay as they are.
+    // These reasons are stored and compared later, so their text must not change.
     internal const string Adopted = "all scheduler nodes know the list now";
     internal const string Mixed = "beside nodes of a release that keeps no list";
 
-    /// <summary>The list of a cluster that had none.</summary>
+    /// <summary>Creates a cluster's first membership table.</summary>
     public static MemberList First(string cluster, string name, ListChange founded) => new MemberList(cluster, name, 0, [], []).With(founded);
 
-    /// <summary>Why a node must not go on with this store.</summary>
+    /// <summary>The error for a node whose store belongs to another cluster.</summary>
     public static string OfAnother(string name, string own) =>
         $"the store belongs to cluster '{name}', but this node belongs to '{own}' (dcron.cluster.name). "
         + "Two clusters must not share a store: use a different "
         + "akka.persistence.etcd.key-prefix or PostgreSQL database, or use the same name if this is the same cluster";
 
-    /// <summary>The last time that the cluster began; null: that is long ago.</summary>
+    /// <summary>The change that last formed the cluster, or null if it is no longer retained.</summary>
     public ListChange? Founding => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
 
-    /// <summary>
-    /// The cluster may live on in a release that keeps no list, and shows no sign of life in the store: such nodes were members when the list was
-    /// last written, or all nodes have stopped for the first time since the upgrade.
-    /// </summary>
+    /// <summary>Whether the cluster may still be running a release without a membership table, which writes no heartbeats. That is possible if such nodes were members at the last write, or if all nodes have stopped for the first time since the upgrade.</summary>
     internal bool MayHaveGoneBack =>
         Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == Mixed || (Members.IsEmpty && Founding?.Why is Adopted or Mixed);
 
@@ -45,7 +39,7 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
         return false;
     }
 
-    /// <summary>The change that took a node of any role out of the cluster; null: none of the latest did.</summary>
+    /// <summary>The change that downed a node of any role, or null if no retained change did.</summary>
     public ListChange? TakingOut(Incarnation process)
     {
         foreach (var change in Changes)
@@ -53,10 +47,7 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
         return null;
     }
 
-    /// <summary>
-    /// Whether what was armed on a process that is no member any more can run elsewhere, one warrant after a scheduler has read this list:
-    /// nobody is left who could have given it leave since. Else only the process itself, or the next one of its node, can say what it has started.
-    /// </summary>
+    /// <summary>Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads this table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its successor knows what it started.</summary>
     public bool IsFree(Incarnation process)
     {
         if (TakingOut(process) is { } change) return change.Free;
@@ -65,7 +56,7 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
         return true;
     }
 
-    /// <summary>The next list.</summary>
+    /// <summary>The next version of the table, with the change applied.</summary>
     public MemberList With(ListChange change)
     {
         ImmutableArray<ListedNode> members = change.Kind switch
@@ -82,23 +73,20 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
 /// <param name="Address">Host and port of remoting, as <c>10.0.0.1:4053</c>.</param>
 public sealed record ListedNode(Incarnation Process, string Name, string Address);
 
-/// <summary>What became of the list, and of nodes without role scheduler that were taken out with it.</summary>
-/// <param name="Id">Unique: tells whether a change whose answer was lost has happened.</param>
+/// <summary>A change to the membership table. It also lists downed nodes without the scheduler role.</summary>
+/// <param name="Id">A unique ID, which shows whether a write succeeded after its response was lost.</param>
 /// <param name="By">The name of the node that wrote it.</param>
-/// <param name="At">By the clock of that node; for people only.</param>
+/// <param name="At">The time by that node's clock, for display only.</param>
 public sealed record ListChange(string Id, ListChangeKind Kind, string By, string Why, DateTimeOffset At, ImmutableArray<ListedNode> Nodes)
 {
-    // Stored, and all that tells a failure from an operator's down: they stay as they are.
+    // These reasons are stored, and are the only way to distinguish a failure from a manual down, so their text must not change.
     public const string Crashed = "it has crashed";
     public const string LostContact = "it lost contact with other nodes";
 
-    /// <summary>Of the list that it made.</summary>
+    /// <summary>The table version that this change produced.</summary>
     public long Number { get; init; }
 
-    /// <summary>
-    /// Who was taken out knew the writer as a member, and so had no leave to start anything without its word: what was armed there can run
-    /// elsewhere. Else only the node itself can say what it has started. Of a founding: no earlier scheduler node is left that could give leave.
-    /// </summary>
+    /// <summary>Whether the armed attempts of the downed nodes can move elsewhere. True if they knew the writer as a member, and so needed its lease renewal to start anything. Otherwise only they know what they started. For a founding, true if no earlier scheduler node remains that could renew a lease.</summary>
     public bool Free { get; init; }
 
     public static string TextOf(ListChangeKind kind) => kind switch
@@ -107,7 +95,7 @@ public sealed record ListChange(string Id, ListChangeKind Kind, string By, strin
         ListChangeKind.Joined => "joined",
         ListChangeKind.Left => "left",
         ListChangeKind.TakenOut => "taken-out",
-        // Of a later release.
+        // A kind that a later release added.
         _ => kind.ToString(),
     };
 
@@ -119,17 +107,17 @@ public sealed record ListChange(string Id, ListChangeKind Kind, string By, strin
     }
 }
 
-/// <summary>The numbers are stored: append only.</summary>
+/// <summary>The values are persisted, so only append new ones.</summary>
 public enum ListChangeKind
 {
-    /// <summary>The cluster began, or began anew when none of its scheduler nodes was left.</summary>
+    /// <summary>The cluster was formed, or re-formed after all of its scheduler nodes were gone.</summary>
     Founded = 1,
 
     Joined = 2,
 
-    /// <summary>In order, or its place was taken by a new process.</summary>
+    /// <summary>The node shut down gracefully, or a new process replaced it.</summary>
     Left = 3,
 
-    /// <summary>It crashed, or others did not hear it, or a person said so.</summary>
+    /// <summary>The node was downed because it crashed, was unreachable, or an operator requested it.</summary>
     TakenOut = 4,
 }
