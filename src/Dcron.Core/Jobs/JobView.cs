@@ -68,12 +68,18 @@ public sealed record JobView(
     }
 
     /// <summary>The job's state in one word. A pause takes precedence over running attempts, and those over future runs.</summary>
-    public string State =>
-        Fault is not null ? "quarantined"
-        : Pause is not null ? "paused"
-        : Runs ? "running"
-        : Next.IsEmpty && Open.IsEmpty && Definition.Schedule is not AfterSchedule ? "idle"
-        : "active";
+    public string State
+    {
+        get
+        {
+            if (Fault is not null) return "quarantined";
+            if (Pause is not null) return "paused";
+            if (Runs) return "running";
+
+            var hasNoUpcomingRuns = Next.IsEmpty && Open.IsEmpty && Definition.Schedule is not AfterSchedule;
+            return hasNoUpcomingRuns ? "idle" : "active";
+        }
+    }
 }
 
 /// <summary>A due time that is skipped, and why.</summary>

@@ -15,19 +15,28 @@ public static class CallRules
 
     /// <summary>Validates the identity and tags that the executor presents.</summary>
     /// <param name="certified">The identity in its certificate, or null if the cluster does not use certificates.</param>
-    public static string? RefuseCaller(LinkedNode node, NodeIdentity? certified) =>
-        node.Name.Length is 0 or > MaxName || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-') ? "its node name is not valid"
-        : certified is not null && !certified.Covers(node.Name)
-            ? $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node"
-        : certified is not null && !certified.Has(NodeRoles.Executor) ? "its certificate lacks the executor role"
-        : node.Process.Value < LinkedNode.FirstProcess ? "it claims the identity of another node"
-        : node.Bytes() > MaxBytes ? TooLarge
-        : node.Version.Any(char.IsControl) ? ControlCharacters
-        : RefuseTags(node.Tags);
+    public static string? RefuseCaller(LinkedNode node, NodeIdentity? certified)
+    {
+        if (node.Name.Length is 0 or > MaxName || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'))
+            return "its node name is not valid";
+        if (certified is not null && !certified.Covers(node.Name))
+            return $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node";
+        if (certified is not null && !certified.Has(NodeRoles.Executor)) return "its certificate lacks the executor role";
+        if (node.Process.Value < LinkedNode.FirstProcess) return "it claims the identity of another node";
+        if (node.Bytes() > MaxBytes) return TooLarge;
+        if (node.Version.Any(char.IsControl)) return ControlCharacters;
+
+        return RefuseTags(node.Tags);
+    }
 
     /// <summary>Also used for the tags that a node reports after a reload.</summary>
-    public static string? RefuseTags(ImmutableSortedDictionary<string, string> tags) =>
-        LinkedNode.BytesOf(tags) > MaxBytes ? TooLarge : tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl)) ? ControlCharacters : null;
+    public static string? RefuseTags(ImmutableSortedDictionary<string, string> tags)
+    {
+        if (LinkedNode.BytesOf(tags) > MaxBytes) return TooLarge;
+
+        var hasControlCharacters = tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl));
+        return hasControlCharacters ? ControlCharacters : null;
+    }
 
     public static LinkRefused NameTaken(string name) => new($"another node is already named {name}; if this persists, set dcron.node.name", IsFinal: false);
 

@@ -65,9 +65,13 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
         members.Select(b => beats.MovedAt(b.Node.Process) ?? since).Append(since).Max();
 
     // If another process is searching for a cluster from that address, the previous one must have released its port.
-    private bool IsTaken(string address, Incarnation by, HeartbeatMonitor beats) =>
-        address == self.Address
-        || beats.All.Any(b => !b.Belongs && b.Node.Address == address && b.Node.Process != by && beats.MovedAt(b.Node.Process) is not null);
+    private bool IsTaken(string address, Incarnation by, HeartbeatMonitor beats)
+    {
+        if (address == self.Address) return true;
+
+        var newcomers = beats.All.Where(beat => !beat.Belongs && beat.Node.Address == address && beat.Node.Process != by);
+        return newcomers.Any(beat => beats.MovedAt(beat.Node.Process) is not null);
+    }
 
     private SearchStep.Join? Join(ImmutableArray<string> addresses, TimeSpan now)
     {

@@ -42,6 +42,11 @@ internal sealed class GossipSplit(ListedNode self)
     private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) => now - beats.MovedAt(node.Process) < MembershipCoordinator.LookCounts;
 
     // Nothing is observed while the store is unavailable, so that time does not count.
-    private static TimeSpan? Since(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now) =>
-        !holds ? null : since is null || since < beats.BackAt ? now : since;
+    private static TimeSpan? Since(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now)
+    {
+        if (!holds) return null;
+        if (since is null || since < beats.BackAt) return now;
+
+        return since;
+    }
 }
