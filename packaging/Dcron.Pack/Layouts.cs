@@ -2,7 +2,7 @@ using Dcron.Suite;
 
 namespace Dcron.Pack;
 
-/// <summary>For each platform one folder with node, command line and the runtime that they share. The NuGet packages are made on the way.</summary>
+/// <summary>Publishes one directory per platform with the node, the CLI and their shared runtime. The same build creates the NuGet packages.</summary>
 internal static class Layouts
 {
     private const string Glibc = "linux-x64";
@@ -24,7 +24,7 @@ internal static class Layouts
             Precompiled.CopyInto(plan.LayoutOf(Plan.ThisLinux), published);
     }
 
-    // Where both have a library the node's stays, which is the same or a later one.
+    // If both projects have a library, keep the node's copy, which is the same version or later.
     private static void Merge(Plan plan, string platform)
     {
         var (layout, cli) = (plan.LayoutOf(platform), plan.PublishedOf("Dcron.Cli", platform));

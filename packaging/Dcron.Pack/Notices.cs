@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace Dcron.Pack;
 
-/// <summary>Whose work is shipped with Dcron's, and on which terms, as their packages tell it.</summary>
+/// <summary>Generates the third-party notices from the authors and licences in the NuGet packages.</summary>
 internal static class Notices
 {
     public const string FileName = "THIRD-PARTY-NOTICES.txt";

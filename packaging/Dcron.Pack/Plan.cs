@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Pack;
 
-/// <summary>What is to be packed, and where to.</summary>
-/// <param name="IsForTests">Only what tests can run, from the libraries that the solution's build has left, and as cheaply as can be.</param>
+/// <summary>The platforms to package, and the output paths.</summary>
+/// <param name="IsForTests">Builds only what the tests can run, as cheaply as possible, from the solution's existing build output.</param>
 internal sealed record Plan(string[] Platforms, string Output, bool IsForTests = false)
 {
     public static readonly string[] AllPlatforms = ["linux-x64", "linux-arm64", "linux-musl-x64", "osx-arm64", "win-x64"];
@@ -17,17 +17,17 @@ internal sealed record Plan(string[] Platforms, string Output, bool IsForTests =
 
     public CompressionLevel Compression => IsForTests ? CompressionLevel.NoCompression : CompressionLevel.Optimal;
 
-    /// <summary>The configuration of the solution's build that is taken; empty: packing compiles for itself.</summary>
+    /// <summary>The solution build configuration to reuse. Empty if packaging compiles the projects itself.</summary>
     public string Built => IsForTests ? new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name : "";
 
     public string Work => Path.Combine(Output, "packing");
 
     public string Packages => Path.Combine(Output, "packages");
 
-    /// <summary>Takes the place of <see cref="Packages"/> when all is there.</summary>
+    /// <summary>Replaces <see cref="Packages"/> once all packages are complete.</summary>
     public string Unfinished => Path.Combine(Work, "packages");
 
-    /// <returns>Null: these are no arguments of this program.</returns>
+    /// <returns>Null if the arguments are invalid.</returns>
     public static Plan? Of(string[] arguments) => arguments switch
     {
         [] => new(AllPlatforms, Path.GetFullPath("artifacts")),

@@ -1,6 +1,6 @@
 using Dcron.Pack;
 
-// Run by build.sh and build.ps1, and by the tests of the packages, from the root of the repository.
+// Run from the repository root by build.sh, build.ps1 and the packaging tests.
 if (Plan.Of(args) is not { } plan)
 {
     var isAsked = args is ["--help" or "-h"];

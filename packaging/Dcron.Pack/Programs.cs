@@ -5,8 +5,8 @@ namespace Dcron.Pack;
 
 internal static class Programs
 {
-    /// <returns>Its standard output.</returns>
-    /// <exception cref="IOException">It has failed; what it wrote has been shown.</exception>
+    /// <returns>The program's standard output.</returns>
+    /// <exception cref="IOException">The program failed. Its output has already been printed.</exception>
     public static async Task<string> RunAsync(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 };

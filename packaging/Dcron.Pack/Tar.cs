@@ -5,8 +5,8 @@ namespace Dcron.Pack;
 
 internal static class Tar
 {
-    /// <summary>All is root's, and each folder stands before what it holds. In GNU's form, since dpkg does not read that of POSIX.</summary>
-    /// <param name="gzip">Null: a plain tar.</param>
+    /// <summary>Writes all entries as owned by root, with each directory before its contents. Uses the GNU format, because dpkg cannot read the POSIX one.</summary>
+    /// <param name="gzip">Null for an uncompressed tar.</param>
     public static Entry Write(string path, IEnumerable<Entry> entries, CompressionLevel? gzip = null)
     {
         using Stream file = gzip is { } level ? new GZipStream(File.Create(path), level) : File.Create(path);

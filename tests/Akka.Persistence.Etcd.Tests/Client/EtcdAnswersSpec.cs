@@ -5,7 +5,7 @@ namespace Akka.Persistence.Etcd.Tests.Client;
 
 public sealed class EtcdAnswersSpec
 {
-    // The same words came with other codes in earlier releases.
+    // Earlier etcd releases sent the same messages with different status codes.
     [Theory]
     [InlineData(StatusCode.FailedPrecondition, "etcdserver: rpc not supported for learner")]
     [InlineData(StatusCode.Unavailable, "etcdserver: rpc not supported for learner")]

@@ -7,7 +7,7 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Tests.Client;
 
-/// <summary>An etcd with users that starts again, and so forgets its tokens.</summary>
+/// <summary>Token renewal after an etcd with authentication restarts and loses its tokens.</summary>
 public sealed class EtcdTokenSpec
 {
     private static readonly RangeRequest Read = new() { Key = ByteString.CopyFromUtf8("akka/none") };

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>The contracts against what Akka itself ships, which shows that they ask what Akka means.</summary>
+/// <summary>Runs the contracts against Akka's in-memory plugins, to verify that they match Akka's semantics.</summary>
 public static class InMemory
 {
     public static Config Config { get; } = ConfigurationFactory.ParseString("""

@@ -4,10 +4,10 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>What Akka.Persistence asks of every journal. Derive from it with the configuration of the journal to be checked.</summary>
+/// <summary>The behaviour that Akka.Persistence requires of every journal. Derive from it with the journal's configuration.</summary>
 public abstract class JournalContract(Config config, ITestOutputHelper output) : JournalTest(config, output)
 {
-    /// <summary>Whether the journal serializes at all; one in memory need not.</summary>
+    /// <summary>False for an in-memory journal that does not serialize events.</summary>
     protected virtual bool Serializes => true;
 
     [Fact]

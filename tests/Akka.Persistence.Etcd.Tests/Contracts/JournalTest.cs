@@ -6,7 +6,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>Talks to the journal of an actor system as persistent actors do.</summary>
+/// <summary>Sends the journal the same messages as a persistent actor.</summary>
 public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
 {
     private const int Instance = 1;
@@ -19,7 +19,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
 
     protected TestProbe Probe => probe ??= CreateTestProbe();
 
-    /// <summary>An id that nothing has been written under.</summary>
+    /// <summary>A new, unused persistence id.</summary>
     protected string Id { get; } = $"id-{Guid.NewGuid():N}";
 
     protected string Writer { get; init; } = Guid.NewGuid().ToString();
@@ -35,10 +35,10 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
 
     protected static AtomicWrite Atomic(params Persistent[] events) => new([.. events]);
 
-    /// <summary>Each event by itself, as with Persist.</summary>
+    /// <summary>Wraps each event in its own atomic write, as <c>Persist</c> does.</summary>
     protected static AtomicWrite[] Each(IEnumerable<Persistent> events) => [.. events.Select(e => new AtomicWrite(e))];
 
-    /// <summary>Sends a write, and gives the journal's answers: first whether it failed, then one for each event.</summary>
+    /// <summary>Sends a write and returns the journal's replies: the overall result, then one per event.</summary>
     protected async Task<IReadOnlyList<object>> WriteAsync(params AtomicWrite[] writes)
     {
         var probe = CreateTestProbe();
@@ -48,7 +48,6 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         return answers;
     }
 
-    /// <summary>Writes, and requires success.</summary>
     protected async Task WriteWellAsync(params AtomicWrite[] writes)
     {
         var answers = await WriteAsync(writes);
@@ -56,7 +55,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         Assert.All(answers.Skip(1), a => Assert.IsType<WriteMessageSuccess>(a));
     }
 
-    /// <summary>Writes, and requires failure of all; gives the reason.</summary>
+    /// <summary>Asserts that every event fails, and returns the cause.</summary>
     protected async Task<Exception> WriteBadlyAsync(params AtomicWrite[] writes)
     {
         var answers = await WriteAsync(writes);
@@ -93,7 +92,6 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         Assert.Equal(to, (await Probe.ExpectMsgAsync<DeleteMessagesSuccess>(Patience)).ToSequenceNr);
     }
 
-    /// <summary>What a replay gave.</summary>
     protected sealed record Replay(IReadOnlyList<IPersistentRepresentation> Events, long Highest)
     {
         public IEnumerable<long> Numbers => Events.Select(e => e.SequenceNr);

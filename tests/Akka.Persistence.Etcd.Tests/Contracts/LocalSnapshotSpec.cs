@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>The contract against Akka's store of files, which serializes.</summary>
+/// <summary>Runs the contract against Akka's file-based snapshot store, which serializes snapshots.</summary>
 public sealed class LocalSnapshotSpec : SnapshotContract
 {
     private readonly DirectoryInfo folder;

@@ -5,16 +5,15 @@ using Akka.Serialization;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>A payload with a serializer of its own, which knows it by a manifest.</summary>
+/// <summary>A payload with a custom serializer that identifies it by manifest.</summary>
 public sealed record Noted(string Text);
 
-/// <summary>A payload that refers to an actor.</summary>
 public sealed record Asked(IActorRef By);
 
-/// <summary>A payload that no serializer takes.</summary>
+/// <summary>A payload whose serialization always fails.</summary>
 public sealed record Unstorable;
 
-/// <summary>Leaves a trace of each pass, so that a test sees that a payload really was serialized.</summary>
+/// <summary>Appends a marker in each direction, so that a test can verify that a payload was serialized.</summary>
 public sealed class PayloadSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <summary>Binds the payloads to this serializer.</summary>

@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>That persistent actors get back what they persisted, in each of the four ways to persist.</summary>
+/// <summary>Verifies that persistent actors recover their events, for each of the four persist methods.</summary>
 public abstract class PersistentActorContract(Config config, ITestOutputHelper output) : JournalTest(config, output)
 {
     private const int Count = 1_000;
@@ -31,11 +31,10 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
     {
         while (await ExpectMsgAsync<int>(TimeSpan.FromSeconds(60)) != last)
         {
-            // The numbers before.
+            // Skip the earlier numbers.
         }
     }
 
-    /// <summary>How events are persisted.</summary>
     public enum Way
     {
         Persist,

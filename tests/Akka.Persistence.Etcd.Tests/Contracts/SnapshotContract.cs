@@ -6,7 +6,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
-/// <summary>What Akka.Persistence asks of every snapshot store. Derive from it with the configuration of the store to be checked.</summary>
+/// <summary>The behaviour that Akka.Persistence requires of every snapshot store. Derive from it with the store's configuration.</summary>
 public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
 {
     private readonly string id = $"id-{Guid.NewGuid():N}";
@@ -17,10 +17,10 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     {
     }
 
-    /// <summary>Whether the store serializes at all; one in memory need not.</summary>
+    /// <summary>False for an in-memory store that does not serialize snapshots.</summary>
     protected virtual bool Serializes => true;
 
-    /// <summary>Whether a load heeds the least sequence number and timestamp, which Akka's store in memory does not.</summary>
+    /// <summary>Whether a load respects the minimum sequence number and timestamp. Akka's in-memory store does not.</summary>
     protected virtual bool HonoursLeast => true;
 
     private TestProbe Probe => probe ??= CreateTestProbe();
@@ -182,7 +182,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
 
     private static DateTime Time(int second) => new(2026, 3, 1, 12, 0, second, DateTimeKind.Utc);
 
-    /// <summary>"s1" to "s5" at 11 to 15, a second apart.</summary>
+    /// <summary>Saves "s1" to "s5" at sequence numbers 11 to 15, one second apart.</summary>
     private async Task<SnapshotMetadata[]> SaveFiveAsync()
     {
         var saved = new SnapshotMetadata[5];

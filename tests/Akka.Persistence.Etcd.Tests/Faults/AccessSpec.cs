@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>An etcd that asks who is there.</summary>
+/// <summary>Authentication and TLS against a real etcd.</summary>
 public sealed class AccessSpec
 {
     private static readonly RangeRequest Read = new() { Key = ByteString.CopyFromUtf8("akka/none") };
@@ -41,7 +41,7 @@ public sealed class AccessSpec
 
         using var right = Connect(server, "username = root, password = right");
         await right.RangeAsync("A read", Read);
-        // Its tokens are in memory only.
+        // etcd keeps its tokens only in memory.
         await server.KillAsync();
         server.Launch(server.Peer);
         await server.ReadyAsync();
@@ -70,7 +70,7 @@ public sealed class AccessSpec
     {
         using var certificates = await Certificates.MakeAsync();
         var (certificate, key) = await certificates.MakeClientAsync();
-        // The probe of the fixture shows none, so this server is asked for by the connection alone.
+        // The fixture's readiness probe has no client certificate, so rely on the connection's retries instead.
         await using var server = new EtcdServer("m1", new EtcdOptions { Tls = certificates, Arguments = ["--client-cert-auth", "--trusted-ca-file", certificates.Ca] });
         server.Launch(server.Peer);
 

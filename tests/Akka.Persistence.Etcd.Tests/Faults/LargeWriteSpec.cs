@@ -5,7 +5,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>An atomic write too large for one transaction, and an etcd that dies when a part of it is stored.</summary>
+/// <summary>etcd is killed partway through an atomic write that is too large for one transaction.</summary>
 public sealed class LargeWriteSpec : IAsyncLifetime
 {
     private EtcdServer? server;
@@ -31,7 +31,7 @@ public sealed class LargeWriteSpec : IAsyncLifetime
         Assert.IsType<WriteMessagesSuccessful>((await journal.WriteLargeAsync("b", "kept"))[0]);
         Assert.Equal((Writing.Count, Writing.Count), await journal.LookAsync());
 
-        // Half of it, and what the dead writer left; then all.
+        // Delete the first half, including the failed writer's leftover chunks, and then the rest.
         await journal.DeleteToAsync(Writing.Count / 2);
         Assert.Equal((Writing.Count / 2, Writing.Count), await journal.LookAsync());
         await journal.DeleteToAsync(Writing.Count);
@@ -58,7 +58,6 @@ public sealed class LargeWriteSpec : IAsyncLifetime
         public Task<IReadOnlyList<object>> WriteLargeAsync(string writer, string what) =>
             WriteAsync(Atomic([.. Enumerable.Range(1, Count).Select(n => Event(n, what + Big, writer: writer))]));
 
-        /// <summary>How many events there are, and the highest sequence number.</summary>
         public async Task<(int Count, long Highest)> LookAsync()
         {
             var replay = await ReplayAsync();

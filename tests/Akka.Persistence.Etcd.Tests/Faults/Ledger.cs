@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>What the writers of a fault test tried, and what they were told.</summary>
+/// <summary>Records the events that a fault test's writers attempted, and their outcomes.</summary>
 internal sealed class Ledger
 {
     private readonly Lock gate = new();
@@ -11,10 +11,10 @@ internal sealed class Ledger
     private int count;
     private volatile TaskCompletionSource? allFailed;
 
-    /// <summary>Every event that was ever given to a journal, by writer.</summary>
+    /// <summary>Maps every event that was sent to a journal to its writer.</summary>
     public ConcurrentDictionary<string, string> Attempted { get; } = new();
 
-    /// <summary>The reasons of persists that failed.</summary>
+    /// <summary>The causes of failed persists.</summary>
     public ConcurrentQueue<Exception> Failures { get; } = new();
 
     /// <summary>Persists without an outcome yet.</summary>
@@ -54,7 +54,7 @@ internal sealed class Ledger
         if (Open.IsEmpty) allFailed?.TrySetResult();
     }
 
-    /// <summary>Waits until no persist is without an outcome any more, the last of them having failed.</summary>
+    /// <summary>Waits until a failure leaves no persist pending.</summary>
     public async Task AllFailedAsync()
     {
         var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -63,7 +63,7 @@ internal sealed class Ledger
         await failed.Task.WaitAsync(TimeSpan.FromSeconds(120), TimeProvider.System);
     }
 
-    /// <summary>Waits until so many more are acknowledged than now.</summary>
+    /// <summary>Waits for the given number of additional acknowledgements.</summary>
     public async Task MoreAsync(int more)
     {
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -76,13 +76,13 @@ internal sealed class Ledger
         lock (gate) return [.. acknowledged.GetValueOrDefault(writer, [])];
     }
 
-    /// <summary>Holds what the journal has now against what was tried and told.</summary>
+    /// <summary>Checks the journal's contents against the attempted and acknowledged events.</summary>
     public void Check(string writer, IReadOnlyList<(long SequenceNr, string What)> stored)
     {
         Assert.Equal(Enumerable.Range(1, stored.Count).Select(n => (long)n), stored.Select(s => s.SequenceNr));
         Assert.Equal(stored.Count, stored.DistinctBy(s => s.What).Count());
         Assert.All(stored, s => Assert.Equal(writer, Attempted[s.What]));
-        // In the order they were acknowledged; between them may be some that were reported as failed, and were stored all the same.
+        // Acknowledged events must be in order. Events that were reported as failed may still be stored between them.
         var known = AcknowledgedBy(writer).ToHashSet();
         Assert.Equal(AcknowledgedBy(writer), stored.Select(s => s.What).Where(known.Contains));
     }

@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Three etcd members under constant writing. Nothing acknowledged may be lost, and writing must go on by itself.</summary>
+/// <summary>Three etcd members under constant writes. No acknowledged event may be lost, and writing must resume automatically.</summary>
 public sealed class MembersFailSpec
 {
     [Fact]
@@ -30,7 +30,7 @@ public sealed class MembersFailSpec
         await node.Ledger.MoreAsync(500);
 
         foreach (var member in cluster.Members) await member.KillAsync();
-        // The fault lasts that long: longer than a persist may take, so that some fail, and recoveries, too.
+        // The outage lasts longer than the persist deadline, so some persists and recoveries fail.
         var away = Task.Delay(TimeSpan.FromSeconds(12), TimeProvider.System);
         await node.Ledger.AllFailedAsync();
         await away;
@@ -52,7 +52,7 @@ public sealed class MembersFailSpec
 
         var leader = await cluster.LeaderAsync();
         leader.Freeze();
-        // The fault lasts that long.
+        // The duration of the freeze.
         var standstill = Task.Delay(TimeSpan.FromSeconds(10), TimeProvider.System);
         await node.Ledger.MoreAsync(500);
         await standstill;

@@ -26,13 +26,13 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         Assert.Contains(server.Endpoint, journal.Failure.Message);
         Assert.Contains("--quota-backend-bytes", journal.Failure.Message);
 
-        // etcd checks its quota twice. If only the second check fails, it applies the write and reports the error all the same.
+        // etcd checks its quota twice. If only the second check fails, it applies the write but still reports the error.
         var numbers = await journal.NumbersAsync();
         var stored = numbers.Count;
         Assert.InRange(stored, acknowledged, acknowledged + 1);
         Assert.Equal(Enumerable.Range(1, stored).Select(n => (long)n), numbers);
 
-        // A delete that leaves the last event writes nothing, so etcd takes it also now.
+        // A delete that keeps the last event writes nothing, so etcd accepts it even when full.
         await journal.DeleteToAsync(stored - 1);
         await MakeRoomAsync();
         await journal.WriteOneAsync(stored + 1);
@@ -40,7 +40,7 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         Assert.Equal([stored, stored + 1], await journal.NumbersAsync());
     }
 
-    // As an operator would: compact, defragment, disarm.
+    // The operator's procedure: compact, defragment, disarm the alarm.
     private async Task MakeRoomAsync()
     {
         using var probe = new Probe(server!.Endpoint);

@@ -3,7 +3,7 @@ using Akka.Pattern;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Persists one event after the other, for ever. When a persist fails it stops, as Akka wants, and is started again.</summary>
+/// <summary>Persists events continuously. After a failed persist it stops, as Akka requires, and its supervisor restarts it.</summary>
 internal sealed class SteadyWriter : ReceivePersistentActor
 {
     private const string Go = "go";
@@ -27,7 +27,7 @@ internal sealed class SteadyWriter : ReceivePersistentActor
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => ledger.Fail((string)@event, cause);
 
-    // The failure is a part of the test, and not to be logged.
+    // Recovery failures are expected in these tests, so do not log them.
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
     }

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Reads what a journal has, by a persistent actor of its own.</summary>
+/// <summary>Reads a journal's events by recovering a new persistent actor.</summary>
 internal static class Stored
 {
     public static async Task<IReadOnlyList<(long SequenceNr, string What)>> ReadAsync(ActorSystem system, string id)

@@ -6,7 +6,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>Two writers of one persistence id: the first stores, the other fails, whatever the stream looks like.</summary>
+/// <summary>Two writers with one persistence id: the first succeeds and the other fails, in every state of the stream.</summary>
 public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : JournalTest(etcd.Plugins(etcd.NewPrefix()), output)
 {
     [Fact]

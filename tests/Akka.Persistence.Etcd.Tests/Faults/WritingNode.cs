@@ -4,7 +4,7 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>An actor system whose writers persist all the time, while a test does harm to etcd.</summary>
+/// <summary>An actor system whose writers persist continuously while a test injects etcd faults.</summary>
 internal sealed class WritingNode : IAsyncDisposable
 {
     private const string Silent = "akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n";
@@ -25,7 +25,7 @@ internal sealed class WritingNode : IAsyncDisposable
 
     public static WritingNode Start(IReadOnlyList<string> endpoints, int writers = 8, string more = "") => new(endpoints, writers, more);
 
-    /// <summary>Stops the writers, and checks with a new actor system that the journal has what they were told, and nothing else.</summary>
+    /// <summary>Stops the writers, then uses a new actor system to check the journal against the ledger.</summary>
     public async Task CheckAsync(string more = "")
     {
         await system.Terminate();

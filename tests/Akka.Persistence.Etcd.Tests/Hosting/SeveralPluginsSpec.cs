@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Persistence.Etcd.Tests.Hosting;
 
-/// <summary>Journals, snapshot stores and read journals of several ids in one actor system.</summary>
+/// <summary>Several journals, snapshot stores and read journals with different plugin ids in one actor system.</summary>
 public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 {
     [Fact]
@@ -77,7 +77,7 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
         return host;
     }
 
-    // Persists so many events and a snapshot, and says how many there are.
+    // Persists the given number of events and a snapshot, and returns the total event count.
     private static async Task<long> CountAsync(IHost host, string plugin, int more)
     {
         var counter = host.Services.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new Counter(plugin)));
