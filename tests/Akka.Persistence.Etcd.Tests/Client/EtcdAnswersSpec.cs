@@ -19,7 +19,7 @@ public sealed class EtcdAnswersSpec
     [InlineData(StatusCode.ResourceExhausted, "etcdserver: too many requests")]
     [InlineData(StatusCode.Unavailable, "Error connecting to subchannel.")]
     [InlineData(StatusCode.DeadlineExceeded, "")]
-    public void What_speaks_of_the_member_leads_to_the_next_endpoint(StatusCode code, string words) =>
+    public void Member_errors_are_retried_on_the_next_endpoint(StatusCode code, string words) =>
         Assert.True(EtcdFaults.IsPassing(Error(code, words)));
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class EtcdAnswersSpec
     [InlineData(StatusCode.InvalidArgument, "etcdserver: request is too large", EtcdFault.TooLarge)]
     [InlineData(StatusCode.DataLoss, "etcdserver: corrupt cluster", EtcdFault.Damaged)]
     [InlineData(StatusCode.InvalidArgument, "etcdserver: duplicate key given in txn request", EtcdFault.Refused)]
-    public void What_speaks_of_the_request_is_final(StatusCode code, string words, EtcdFault fault)
+    public void Request_errors_are_not_retried(StatusCode code, string words, EtcdFault fault)
     {
         Assert.False(EtcdFaults.IsPassing(Error(code, words)));
         Assert.False(EtcdFaults.IsStaleToken(Error(code, words)));
@@ -41,7 +41,7 @@ public sealed class EtcdAnswersSpec
     [Theory]
     [InlineData(StatusCode.Unauthenticated, "etcdserver: invalid auth token")]
     [InlineData(StatusCode.InvalidArgument, "etcdserver: revision of auth store is old")]
-    public void What_speaks_of_the_token_asks_for_a_new_one(StatusCode code, string words) =>
+    public void Token_errors_trigger_reauthentication(StatusCode code, string words) =>
         Assert.True(EtcdFaults.IsStaleToken(Error(code, words)));
 
     private static RpcException Error(StatusCode code, string words) => new(new Status(code, words));

@@ -22,7 +22,7 @@ public sealed class EtcdConnectionSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public async Task Goes_to_another_member_when_one_is_killed_or_stands_still()
+    public async Task Fails_over_when_a_member_is_killed_or_frozen()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         using var connection = new EtcdConnection(Settings.For(cluster.Endpoints, "deadline = 20s, attempt-timeout = 1s"), TimeProvider.System);
@@ -43,7 +43,7 @@ public sealed class EtcdConnectionSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public async Task Names_the_endpoint_and_the_remedy_when_nothing_answers()
+    public async Task Error_names_the_endpoint_and_setting_when_etcd_is_unreachable()
     {
         using var connection = new EtcdConnection(Settings.For(["http://127.0.0.1:1"], "deadline = 3s, attempt-timeout = 2s"), TimeProvider.System);
 
@@ -55,7 +55,7 @@ public sealed class EtcdConnectionSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public async Task Tells_why_the_attempts_failed_not_that_the_deadline_cut_the_last_one_short()
+    public async Task Reports_the_underlying_failure_when_the_deadline_interrupts_the_last_attempt()
     {
         var clock = new FakeTimeProvider();
         using var connection = new EtcdConnection(Settings.For(["http://127.0.0.1:1"], "deadline = 3s, attempt-timeout = 2s"), clock);
@@ -70,7 +70,7 @@ public sealed class EtcdConnectionSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public async Task Says_that_a_request_is_too_large_and_does_not_repeat_it()
+    public async Task Reports_an_oversized_request_without_retrying()
     {
         using var connection = new EtcdConnection(Settings.For([etcd.Endpoint]), TimeProvider.System);
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("large"), Value = ByteString.CopyFrom(new byte[3_000_000]) };

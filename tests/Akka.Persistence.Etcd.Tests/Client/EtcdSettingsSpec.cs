@@ -16,14 +16,14 @@ public sealed class EtcdSettingsSpec
     [InlineData("username = u", "username and password")]
     [InlineData("deadline = 1s", "shorter than attempt-timeout")]
     [InlineData("attempt-timeout = 0s", "attempt-timeout must be greater than zero")]
-    public void Refuses_what_is_wrong_and_names_it(string setting, string words) =>
+    public void Rejects_an_invalid_setting_and_names_it(string setting, string words) =>
         Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Settings.For(Local, setting)).Message);
 
     [Theory]
     [InlineData(new string[] { }, "endpoints is empty")]
     [InlineData(new[] { "127.0.0.1:2379" }, "'127.0.0.1:2379'")]
     [InlineData(new[] { "http://a:1", "https://b:1" }, "mixes")]
-    public void Refuses_endpoints_it_cannot_use(string[] endpoints, string words) =>
+    public void Rejects_invalid_endpoints(string[] endpoints, string words) =>
         Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Settings.For(endpoints)).Message);
 
     [Fact]
@@ -34,11 +34,11 @@ public sealed class EtcdSettingsSpec
     [InlineData("max-operations = 2", "max-operations is 2: it must be between")]
     [InlineData("max-transaction-size = 1B", "max-transaction-size is 1 bytes")]
     [InlineData("replay-filter.mod = off", "replay-filter.mod is not a setting")]
-    public void Refuses_settings_of_the_journal_that_are_wrong(string setting, string words) =>
+    public void Rejects_invalid_journal_settings(string setting, string words) =>
         Assert.Contains(words, Assert.Throws<ConfigurationException>(() => JournalSettings.From(ConfigurationFactory.ParseString(setting))).Message);
 
     [Fact]
-    public void Takes_the_settings_that_Akka_has_for_every_journal() =>
+    public void Accepts_the_standard_Akka_journal_settings() =>
         JournalSettings.From(ConfigurationFactory.ParseString("""
             plugin-dispatcher = "akka.actor.default-dispatcher"
             recovery-event-timeout = 1s
@@ -48,6 +48,6 @@ public sealed class EtcdSettingsSpec
             """));
 
     [Fact]
-    public void Refuses_settings_of_the_snapshot_store_that_are_wrong() =>
+    public void Rejects_invalid_snapshot_store_settings() =>
         Assert.Contains("chunk-sise is not a setting", Assert.Throws<ConfigurationException>(() => SnapshotSettings.From(ConfigurationFactory.ParseString("chunk-sise = 1MiB"))).Message);
 }

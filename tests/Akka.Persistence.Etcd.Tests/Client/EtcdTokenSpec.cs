@@ -16,7 +16,7 @@ public sealed class EtcdTokenSpec
     private int unavailable;
 
     [Fact]
-    public async Task Renews_a_token_also_when_etcd_was_away_for_several_attempts_before()
+    public async Task Renews_the_token_after_several_attempts_failed_as_unavailable()
     {
         await using var member = await FakeMember.StartAsync(Answer);
         using var connection = new EtcdConnection(Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"), TimeProvider.System);
@@ -30,7 +30,7 @@ public sealed class EtcdTokenSpec
     }
 
     [Fact]
-    public async Task Asks_for_one_token_however_many_calls_were_refused()
+    public async Task Authenticates_once_for_many_concurrently_rejected_calls()
     {
         await using var member = await FakeMember.StartAsync(Answer);
         using var connection = new EtcdConnection(Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"), TimeProvider.System);
@@ -43,7 +43,7 @@ public sealed class EtcdTokenSpec
     }
 
     [Fact]
-    public async Task Asks_code_for_user_and_password_whenever_it_needs_a_token()
+    public async Task Calls_the_credentials_provider_for_each_new_token()
     {
         await using var member = await FakeMember.StartAsync(Answer);
         var (asked, usesProxy) = (0, true);

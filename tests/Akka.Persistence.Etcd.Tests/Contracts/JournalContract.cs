@@ -11,7 +11,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     protected virtual bool Serializes => true;
 
     [Fact]
-    public async Task Replays_what_was_written_in_order_and_tells_the_highest_sequence_number()
+    public async Task Replays_events_in_order_and_reports_the_highest_sequence_number()
     {
         await WriteWellAsync(Each(Events(1, 5)));
 
@@ -46,7 +46,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Knows_nothing_of_an_id_that_never_wrote()
+    public async Task Replays_nothing_for_an_unknown_persistence_id()
     {
         var replay = await ReplayAsync(from: 0);
 
@@ -55,7 +55,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Keeps_apart_ids_that_look_alike()
+    public async Task Isolates_similar_persistence_ids()
     {
         string[] ids = [Id, Id + "/", Id + "/0000000000000000001", Id + "0", Id + "%2F", Id + "-1", Id + " ü\n"];
         foreach (var id in ids) await WriteWellAsync(Atomic(Event(1, $"of {id}", id)));
@@ -67,7 +67,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Does_not_replay_what_was_deleted()
+    public async Task Does_not_replay_deleted_events()
     {
         await WriteWellAsync(Each(Events(1, 5)));
 
@@ -81,7 +81,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [Theory]
     [InlineData(5)]
     [InlineData(long.MaxValue)]
-    public async Task Remembers_the_highest_sequence_number_when_all_is_deleted(long to)
+    public async Task Keeps_the_highest_sequence_number_after_deleting_all_events(long to)
     {
         await WriteWellAsync(Each(Events(1, 5)));
 
@@ -94,7 +94,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Goes_on_after_the_highest_sequence_number_when_all_is_deleted()
+    public async Task Continues_the_sequence_after_deleting_all_events()
     {
         await WriteWellAsync(Each(Events(1, 5)));
         await DeleteAsync(5);
@@ -105,7 +105,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Deletes_nothing_where_there_is_nothing()
+    public async Task Deleting_from_an_empty_journal_has_no_effect()
     {
         await DeleteAsync(7);
 
@@ -113,7 +113,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Publishes_deletes_where_it_is_asked_to()
+    public async Task Publishes_delete_commands_when_configured()
     {
         var subscriber = CreateTestProbe();
         Sys.EventStream.Subscribe(subscriber.Ref, typeof(DeleteMessagesTo));
@@ -150,7 +150,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Rejects_all_of_an_atomic_write_or_nothing()
+    public async Task Rejects_a_whole_atomic_write_if_one_event_is_unserializable()
     {
         if (!Serializes) return;
 
@@ -162,7 +162,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Gives_tagged_events_back_without_the_tags()
+    public async Task Replays_the_payload_of_a_tagged_event()
     {
         await WriteWellAsync(Atomic(Event(1, new Tagged("e1", ["red"]))));
 
@@ -171,7 +171,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     }
 
     [Fact]
-    public async Task Takes_atomic_writes_and_batches_of_any_size()
+    public async Task Accepts_atomic_writes_and_batches_of_any_size()
     {
         var big = new string('x', 5_000);
         await WriteWellAsync(Atomic([.. Enumerable.Range(1, 700).Select(n => Event(n, $"{n} {big}"))]));

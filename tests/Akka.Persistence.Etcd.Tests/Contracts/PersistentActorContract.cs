@@ -13,7 +13,7 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
     [InlineData(Way.PersistAsync)]
     [InlineData(Way.PersistAll)]
     [InlineData(Way.PersistAllAsync)]
-    public async Task Recovers_what_was_persisted(Way way)
+    public async Task Recovers_persisted_events(Way way)
     {
         var actor = Sys.ActorOf(Props.Create(() => new Counter(Id, way)));
         for (var i = 1; i <= Count; i++) actor.Tell(i);

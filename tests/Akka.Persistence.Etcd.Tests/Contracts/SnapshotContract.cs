@@ -28,10 +28,10 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     private IActorRef Store => Persistence.Instance.Apply(Sys).SnapshotStoreFor(null);
 
     [Fact]
-    public async Task Has_nothing_for_an_id_without_snapshots() => Assert.Null(await LoadAsync(SnapshotSelectionCriteria.Latest));
+    public async Task Loads_nothing_for_an_id_without_snapshots() => Assert.Null(await LoadAsync(SnapshotSelectionCriteria.Latest));
 
     [Fact]
-    public async Task Loads_the_latest()
+    public async Task Loads_the_latest_snapshot()
     {
         var saved = await SaveFiveAsync();
 
@@ -42,7 +42,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Loads_the_latest_within_bounds_of_the_sequence_number()
+    public async Task Loads_the_latest_snapshot_up_to_a_sequence_number()
     {
         await SaveFiveAsync();
 
@@ -53,7 +53,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Loads_the_latest_within_bounds_of_the_timestamp()
+    public async Task Loads_the_latest_snapshot_up_to_a_timestamp()
     {
         var saved = await SaveFiveAsync();
 
@@ -63,7 +63,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Loads_none_below_the_least_that_is_asked_for()
+    public async Task Ignores_snapshots_below_the_minimum_sequence_number_or_timestamp()
     {
         if (!HonoursLeast) return;
         var saved = await SaveFiveAsync();
@@ -85,7 +85,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Keeps_the_last_of_snapshots_saved_at_once_at_one_sequence_number()
+    public async Task Keeps_the_last_of_concurrent_snapshots_with_one_sequence_number()
     {
         for (var i = 0; i < 20; i++) Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 0, Time(i)), $"s{i}"), Probe.Ref);
         for (var i = 0; i < 20; i++) await Probe.ExpectMsgAsync<SaveSnapshotSuccess>(Patience);
@@ -94,7 +94,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Deletes_one_by_its_sequence_number()
+    public async Task Deletes_a_snapshot_by_sequence_number()
     {
         await SaveFiveAsync();
 
@@ -105,7 +105,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Deletes_those_that_match()
+    public async Task Deletes_snapshots_that_match_the_criteria()
     {
         var saved = await SaveFiveAsync();
 
@@ -116,7 +116,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Deletes_none_that_does_not_match()
+    public async Task Keeps_snapshots_that_do_not_match_the_delete_criteria()
     {
         var saved = await SaveFiveAsync();
 
@@ -126,7 +126,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Deletes_all()
+    public async Task Deletes_all_snapshots()
     {
         await SaveFiveAsync();
 
@@ -136,7 +136,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Publishes_deletes_where_it_is_asked_to()
+    public async Task Publishes_delete_commands_when_configured()
     {
         var subscriber = CreateTestProbe();
         Sys.EventStream.Subscribe(subscriber.Ref, typeof(DeleteSnapshot));
@@ -151,7 +151,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     [InlineData(0)]
     [InlineData(10_000)]
     [InlineData(3_000_000)]
-    public async Task Takes_snapshots_of_any_size(int size)
+    public async Task Stores_snapshots_of_any_size(int size)
     {
         var bytes = new byte[size];
         new Random(7).NextBytes(bytes);
@@ -172,7 +172,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Fails_to_save_what_cannot_be_serialized()
+    public async Task Fails_to_save_an_unserializable_snapshot()
     {
         if (!Serializes) return;
         Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 1, DateTime.MinValue), new Unstorable()), Probe.Ref);

@@ -13,7 +13,7 @@ public sealed class AccessSpec
     private static readonly RangeRequest Read = new() { Key = ByteString.CopyFromUtf8("akka/none") };
 
     [Fact]
-    public async Task Says_that_the_password_is_wrong_and_renews_a_token_that_etcd_forgot()
+    public async Task Reports_authentication_errors_and_renews_the_token_after_a_restart()
     {
         await using var server = await EtcdServer.StartAsync();
         await EnableUsersAsync(server);
@@ -49,7 +49,7 @@ public sealed class AccessSpec
     }
 
     [Fact]
-    public async Task Trusts_the_authority_it_is_given_and_no_other()
+    public async Task Trusts_only_the_configured_certificate_authority()
     {
         using var certificates = await Certificates.MakeAsync();
         using var others = await Certificates.MakeAsync();
@@ -66,7 +66,7 @@ public sealed class AccessSpec
     }
 
     [Fact]
-    public async Task Shows_its_certificate_with_those_behind_it_where_etcd_asks_for_one()
+    public async Task Presents_its_client_certificate_chain_when_etcd_requires_one()
     {
         using var certificates = await Certificates.MakeAsync();
         var (certificate, key) = await certificates.MakeClientAsync();

@@ -15,7 +15,7 @@ public sealed class LargeWriteSpec : IAsyncLifetime
     public async ValueTask DisposeAsync() => await server!.DisposeAsync();
 
     [Fact]
-    public async Task Is_not_seen_unless_all_of_it_is_stored()
+    public async Task A_large_write_is_invisible_until_completely_stored()
     {
         using var journal = new Writing([server!.Endpoint]);
         var write = journal.WriteLargeAsync("a", "lost");

@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Tests.Faults;
 public sealed class MembersFailSpec
 {
     [Fact]
-    public async Task Goes_on_when_the_leader_is_killed()
+    public async Task Writes_continue_when_the_leader_is_killed()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var node = WritingNode.Start(cluster.Endpoints);
@@ -23,7 +23,7 @@ public sealed class MembersFailSpec
     }
 
     [Fact]
-    public async Task Goes_on_when_all_members_were_away()
+    public async Task Writes_resume_after_an_outage_of_all_members()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var node = WritingNode.Start(cluster.Endpoints);
@@ -44,7 +44,7 @@ public sealed class MembersFailSpec
     }
 
     [Fact]
-    public async Task Goes_on_while_the_leader_stands_still()
+    public async Task Writes_continue_while_the_leader_is_frozen()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var node = WritingNode.Start(cluster.Endpoints);

@@ -17,7 +17,7 @@ public sealed class NoSpaceSpec : IAsyncLifetime
     public async ValueTask DisposeAsync() => await server!.DisposeAsync();
 
     [Fact]
-    public async Task Says_that_the_quota_is_reached_and_goes_on_when_there_is_room_again()
+    public async Task Reports_the_exceeded_quota_and_resumes_when_space_is_freed()
     {
         using var journal = new Writing([server!.Endpoint]);
         var acknowledged = await journal.FillAsync();

@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Tests.Faults;
 public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : JournalTest(etcd.Plugins(etcd.NewPrefix()), output)
 {
     [Fact]
-    public async Task Only_the_first_stores()
+    public async Task Only_the_first_writer_of_a_sequence_number_succeeds()
     {
         await WriteWellAsync(Each(Events(1, 2, writer: "a")));
         await WriteWellAsync(Atomic(Event(3, "b3", writer: "b")));
@@ -23,7 +23,7 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
     }
 
     [Fact]
-    public async Task A_writer_that_failed_stores_nothing_more_so_that_there_is_no_gap()
+    public async Task A_failed_writer_cannot_write_later_events_and_leave_a_gap()
     {
         await WriteWellAsync(Atomic(Event(1, "b1", writer: "b")));
         await WriteBadlyAsync(Atomic(Event(1, "a1", writer: "a")));
@@ -35,7 +35,7 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
     }
 
     [Fact]
-    public async Task A_stale_writer_fails_also_behind_an_event_of_its_own_that_was_rejected()
+    public async Task A_stale_writer_fails_even_after_its_previous_event_was_rejected()
     {
         await WriteWellAsync(Atomic(Event(1, "a1", writer: "a")));
         Assert.IsType<WriteMessageRejected>((await WriteAsync(Atomic(Event(2, new Unstorable(), writer: "a"))))[1]);
@@ -80,7 +80,7 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
     }
 
     [Fact]
-    public async Task Only_the_guilty_one_fails_of_those_that_were_packed_together()
+    public async Task Only_the_conflicting_write_fails_in_a_shared_transaction()
     {
         await WriteWellAsync(Atomic(Event(1, "first", id: Id + 0)));
 

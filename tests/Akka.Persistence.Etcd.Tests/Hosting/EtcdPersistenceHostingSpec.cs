@@ -28,7 +28,7 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public async Task Is_unhealthy_when_etcd_is_away_and_says_what_to_do()
+    public async Task Health_check_fails_and_names_the_setting_when_etcd_is_unreachable()
     {
         using var host = await StartAsync("http://127.0.0.1:1", TimeSpan.FromSeconds(4));
 
@@ -39,7 +39,7 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public void Refuses_to_set_up_nothing()
+    public void Requires_a_journal_or_a_snapshot_store()
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Services.AddAkka("none", akka => akka.WithEtcdPersistence(new EtcdConnectionOptions(), null, null));

@@ -15,7 +15,7 @@ namespace Akka.Persistence.Etcd.Tests.Hosting;
 public sealed class EtcdReadHostingSpec(SharedEtcd etcd)
 {
     [Fact]
-    public async Task Makes_everything_known_and_takes_what_it_is_told()
+    public async Task Registers_and_configures_read_journal_lease_compaction_and_health_check()
     {
         var client = etcd.Fresh();
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -48,7 +48,7 @@ public sealed class EtcdReadHostingSpec(SharedEtcd etcd)
     [InlineData("akka.persistence.etcd.compaction.interval = 10ms", "akka.persistence.etcd.compaction.interval is '10ms': it must be off, or at least 1s.")]
     [InlineData("akka.persistence.etcd.compactions.interval = 1m", "compactions is not a setting")]
     [InlineData("akka.persistence.query.journal.etcd.tag-bufer = 1", "tag-bufer is not a setting")]
-    public void Refuses_a_setting_that_is_wrong(string setting, string words)
+    public void Rejects_an_invalid_setting(string setting, string words)
     {
         var config = ConfigurationFactory.ParseString(setting + "\nakka.loglevel = OFF").WithFallback(etcd.Fresh());
         var refused = Assert.ThrowsAny<Exception>(() =>

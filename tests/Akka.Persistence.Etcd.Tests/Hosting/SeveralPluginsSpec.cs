@@ -18,7 +18,7 @@ namespace Akka.Persistence.Etcd.Tests.Hosting;
 public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 {
     [Fact]
-    public async Task Each_keeps_to_its_own_settings_whatever_others_are_set_up_later()
+    public async Task Each_plugin_keeps_its_settings_when_others_are_added()
     {
         var (first, second) = (etcd.NewPrefix(), etcd.NewPrefix());
         using (var alone = await StartAsync(akka => akka.WithEtcdPersistence([etcd.Endpoint], keyPrefix: first)))
@@ -47,7 +47,7 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
     }
 
     [Fact]
-    public async Task Secrets_go_to_the_endpoints_that_they_were_given_for_and_to_no_others()
+    public async Task Credentials_are_not_inherited_by_a_plugin_with_other_endpoints()
     {
         var config = ConfigurationFactory.ParseString("""
             akka.loglevel = OFF

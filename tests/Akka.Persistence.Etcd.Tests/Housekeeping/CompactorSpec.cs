@@ -16,7 +16,7 @@ public sealed class CompactorSpec
     private static readonly ByteString Key = ByteString.CopyFromUtf8("k");
 
     [Fact]
-    public async Task Compacts_what_is_older_than_the_interval_before_and_nothing_younger()
+    public async Task Compacts_only_revisions_from_before_the_previous_interval()
     {
         await using var server = await EtcdServer.StartAsync();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);
@@ -42,7 +42,7 @@ public sealed class CompactorSpec
     }
 
     [Fact]
-    public async Task Lives_on_when_etcd_is_away()
+    public async Task Does_not_throw_when_etcd_is_unreachable()
     {
         using var connection = new EtcdConnection(Settings.For(["http://127.0.0.1:1"], "deadline = 200ms, attempt-timeout = 100ms"), TimeProvider.System);
         await Compactor(connection).CompactAsync(Cancel);

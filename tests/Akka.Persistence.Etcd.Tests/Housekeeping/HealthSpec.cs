@@ -13,7 +13,7 @@ public sealed class HealthSpec
     private static readonly CancellationToken Cancel = CancellationToken.None;
 
     [Fact]
-    public async Task Tells_of_members_that_are_away_and_of_a_majority_that_is()
+    public async Task Reports_degraded_without_one_member_and_unhealthy_without_quorum()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         var settings = Settings.For(cluster.Endpoints);
@@ -39,7 +39,7 @@ public sealed class HealthSpec
     }
 
     [Fact]
-    public async Task Tells_of_a_full_database()
+    public async Task Reports_a_full_database()
     {
         await using var server = await EtcdServer.StartAsync(new EtcdOptions { QuotaBytes = 2_000_000 });
         var settings = Settings.For([server.Endpoint]);
