@@ -8,7 +8,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The pauses of a label's jobs and of all, from the request to the partitions and back.</summary>
+/// <summary>Label-wide and cluster-wide pauses, tested through the scheduler and its partitions.</summary>
 public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
 {
     private static readonly JobLabel Pool = new("pool", "db");
@@ -59,7 +59,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     public async Task Refuses_a_pause_that_would_make_the_status_too_large_for_a_message()
     {
         var scheduler = await StartAsync();
-        // Stands for hundreds of pauses with the longest label and reason.
+        // One huge reason simulates hundreds of pauses with the longest label and reason.
         var reason = new string('x', MessageSize.MaxBytes / 2);
         await SetAsync(scheduler, new SetPause(Pool, reason, "", null));
 
@@ -130,7 +130,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
         Journal.FailNext();
         scheduler.Tell(new SetPause(null, "", "", null));
 
-        // That one is not recorded; who asks again is answered once the keeper has started again.
+        // That request is lost. A retry succeeds once the pause actor has restarted.
         await AwaitAssertAsync(async () => Assert.NotNull((await scheduler.Ask<PauseAnswer>(new SetPause(null, "", "", null), TimeSpan.FromSeconds(1))).Rule), Patience);
 
         Assert.Equal(2, (await ShowAsync(scheduler)).Pauses.Length);

@@ -7,7 +7,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Ends that somebody outside of the cluster is to hear of: told when they are durable, and by the next scheduler where nobody has confirmed them.</summary>
+/// <summary>Results go to the notifier once they are persisted, and the next scheduler resends those that were not confirmed.</summary>
 public sealed class PendingNotificationsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private TestProbe Notifier => field ??= NotifierOfTheNode();

@@ -12,7 +12,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A job whose schedule throws whenever it is asked: what it may harm, and how one gets rid of it.</summary>
+/// <summary>A job whose schedule always throws is quarantined until it is changed or deleted.</summary>
 public sealed class QuarantineSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

@@ -7,7 +7,7 @@ using static Dcron.Actors.Tests.Scheduler.ReturnGraceStory;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>What the log and the history say about the wait for a node that has attempts in two partitions.</summary>
+/// <summary>Log and history entries about the wait for a node that has attempts in two partitions.</summary>
 public sealed class ReturnGraceLogSpec
 {
     private const string Waiting = "Waiting until 2026-11-24T12:01:00Z for node n1 to return, because its commands may still be running.";

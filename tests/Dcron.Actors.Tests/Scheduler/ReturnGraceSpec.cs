@@ -10,7 +10,7 @@ using static Dcron.Actors.Tests.Scheduler.ReturnGraceStory;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Attempts of a node that adopts stay open for its return grace. The doubt grace is 15 s.</summary>
+/// <summary>The attempts of a node that supports adoption stay open for its return grace. The doubt grace is 15 s.</summary>
 public sealed class ReturnGraceSpec
 {
     [Theory]
@@ -77,7 +77,7 @@ public sealed class ReturnGraceSpec
         Assert.DoesNotContain(story.Orders, sent => sent.Order is Order.CutOff);
     }
 
-    // A grace never shrinks, also not to zero: the shim of the first process may still count by its own.
+    // A grace never shrinks, even to zero, because the first process's shim may still use the original one.
     [Theory]
     [InlineData(60, "", 160)]
     [InlineData(90, "", 190)]
@@ -89,7 +89,7 @@ public sealed class ReturnGraceSpec
     {
         var story = Crashed();
         story.Ready(B, successorsGrace, [A], Adopted);
-        // The new scheduler knows B as a member, and never hears from it.
+        // The new scheduler knows that B is a member, but never receives its ledger.
         if (recoversFrom != "") story.FailOver(recoversFrom == "snapshot", B);
         story.Until(100);
 
@@ -166,7 +166,7 @@ public sealed class ReturnGraceSpec
         Assert.Equal(isCutOff, story.Orders.Contains((B, new Order.CutOff(Attempt))));
     }
 
-    // The same name does not prove the same machine, nor that the commands are dead.
+    // The same node name proves neither that it is the same machine nor that the commands have stopped.
     [Fact]
     public void A_node_that_returns_without_its_start_ledger_does_not_end_the_wait()
     {

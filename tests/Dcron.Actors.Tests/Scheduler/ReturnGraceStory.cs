@@ -18,10 +18,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// One partition with default settings, round by round. Its job's first attempt is armed on process <see cref="A"/> of node n1 and due at
-/// second 0. Node n2 is idle. Later processes of n1 are <see cref="B"/> and <see cref="C"/>.
-/// </summary>
+/// <summary>Drives one partition with default settings, round by round. The job's first attempt is armed on process <see cref="A"/> of node n1 and due at second 0. Node n2 is idle. Later processes of n1 are <see cref="B"/> and <see cref="C"/>.</summary>
 internal sealed class ReturnGraceStory
 {
     public static readonly DateTimeOffset Due = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -60,7 +57,7 @@ internal sealed class ReturnGraceStory
 
     public IEnumerable<JobEvent> Events => journal.SelectMany(entry => entry.Events);
 
-    /// <summary>Null: the first attempt is open.</summary>
+    /// <summary>Outcome of the first attempt, or null while it is open.</summary>
     public Outcome? Outcome => Events.OfType<JobEvent.AttemptFinished>().SingleOrDefault(e => e.Attempt == Attempt)?.Result.Outcome;
 
     public AttemptView View => JobViews.OpenOf(Partition.Jobs.Find(Job)!, Partition, Now).SelectMany(open => open.Attempts).Single(a => a.Id == Attempt);
@@ -93,7 +90,7 @@ internal sealed class ReturnGraceStory
         Tell(new NodesKnown([Idle, .. members]));
     }
 
-    /// <summary>Runs a round each second, through this second after the due time.</summary>
+    /// <summary>Runs one round per second, up to the given number of seconds after the due time.</summary>
     public void Until(int second)
     {
         while (Now < Due.AddSeconds(second))

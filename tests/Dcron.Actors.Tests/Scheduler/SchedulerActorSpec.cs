@@ -15,7 +15,7 @@ using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The scheduler with all that belongs to it, from a job to its outcome.</summary>
+/// <summary>End-to-end tests of the scheduler and its children, from a job's definition to its outcome.</summary>
 public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
@@ -98,7 +98,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     [Fact]
     public async Task Runs_reboot_jobs_once_when_the_cluster_starts_and_not_when_another_scheduler_takes_over()
     {
-        // A cluster that has never had an executor: the job is there before the cluster is started with one.
+        // Save the job while the cluster has no executor, then restart the cluster with one.
         await JoinAsync();
         var directory = await StartDirectoryAsync();
         var scheduler = StartScheduler();
@@ -133,7 +133,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         Journal.LetGo();
         await created;
 
-        // It asks again for each partition that comes up, and by now the executor knows the term.
+        // The link requests the ledger again for each partition that starts. By then the executor knows the term.
         for (var i = 0; i < 3; i++)
         {
             hello = await ExpectMsgAsync<Hello>();
@@ -201,7 +201,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         scheduler = StartScheduler();
         await detector.ExpectMsgAsync<AskDead>(cancellationToken: TestContext.Current.CancellationToken);
         await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
-        // Only now: the executor of this test lives, and an earlier answer would race with its ledger.
+        // Reply only at this point: the test's executor is alive, and an earlier reply would race with its ledger.
         detector.Reply(new NodeDied(dead, null));
         RemoveNode(scheduler);
         await PassAsync(scheduler, TimeSpan.FromMilliseconds(200));
@@ -281,7 +281,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         return scheduler;
     }
 
-    // Members join in real time: what becomes due before would be planned all at once when the node comes.
+    // Members join in real time. Without this wait, all earlier due times would be planned at once when the node joins.
     private async Task UntilItHasTheNodeAsync(IActorRef scheduler)
     {
         await PutAsync(scheduler, Job("first", "@manually", new NoopWork()));

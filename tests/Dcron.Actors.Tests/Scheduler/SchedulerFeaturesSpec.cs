@@ -11,7 +11,7 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Features that the scheduler's code does not know.</summary>
+/// <summary>Pluggable features, which the scheduler hosts without depending on their code.</summary>
 public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(output)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>The beats of a scheduler with one partition, both played by the test, to a watchdog that is a probe.</summary>
+/// <summary>The scheduler's heartbeat, with test probes as the scheduler, its one partition and the watchdog.</summary>
 public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loggers = []", "beats", output)
 {
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));

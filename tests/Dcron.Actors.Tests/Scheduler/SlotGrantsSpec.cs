@@ -9,7 +9,7 @@ public sealed class SlotGrantsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    // Of two partitions, the first has a, the other b.
+    // One job name for each of the two partitions.
     private static readonly string[] Names = [.. Enumerable.Range(0, 2).Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == p))];
 
     private readonly SlotGrants slots = new(new SlotLimits(2, []), partitions: 2);

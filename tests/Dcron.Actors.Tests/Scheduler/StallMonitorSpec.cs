@@ -12,7 +12,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Stalls as a real scheduler detects them, with the default settings and under the test's clock.</summary>
+/// <summary>Stall detection by a real scheduler, with default settings and a fake clock.</summary>
 public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
@@ -72,7 +72,7 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
         return found!;
     }
 
-    /// <summary>It answers the handshake and questions, but no batch of orders reaches it.</summary>
+    /// <summary>An executor that answers the handshake and queries, but drops every batch of orders.</summary>
     private sealed class ExecutorWithoutOrders : ReceiveActor
     {
         public ExecutorWithoutOrders()

@@ -10,7 +10,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A daily job whose due time falls into the minutes that the store has lost.</summary>
+/// <summary>A daily job that is due in the missing window of a restored store.</summary>
 public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output)
 {
     private readonly RollbackFile file = RollbackFile.Of(Directory.CreateTempSubdirectory("dcron-rollback-").FullName, "n1")!;

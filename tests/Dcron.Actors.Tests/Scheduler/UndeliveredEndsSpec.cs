@@ -21,7 +21,7 @@ public sealed class UndeliveredEndsSpec
     private readonly UndeliveredEnds ends = new();
     private readonly JobTable jobs = new();
 
-    // The parent ends each second, and one of its followers confirms each time: there is always something new to tell.
+    // The parent finishes every second and one dependent job confirms each result, so there is always a new result to send.
     [Fact]
     public void Tells_a_follower_that_missed_a_message_again_though_others_are_told_meanwhile()
     {
@@ -37,7 +37,7 @@ public sealed class UndeliveredEndsSpec
         Assert.Equal([0, 2, 4], told);
     }
 
-    // What gives way is a due time of the follower, of which nobody else could ever say what became of it.
+    // An evicted result is a due time of the dependent job, whose outcome no other component could record.
     [Fact]
     public void Records_as_skipped_what_a_follower_will_never_hear_of()
     {

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>What is said of a promise that is broken. Where it holds nothing of it is put together: to tell a story takes longer than to check it.</summary>
+/// <summary>Failure message of a guarantee check. It is formatted only on a violation, because formatting costs more than the check.</summary>
 [InterpolatedStringHandler]
 internal ref struct Complaint
 {

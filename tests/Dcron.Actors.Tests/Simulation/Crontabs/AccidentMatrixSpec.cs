@@ -8,14 +8,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>
-/// Each accident meets a cluster job, a plain line and a once line. Either every due time runs exactly once, or within a minute the job has a
-/// finding and an alert names the cause. After the remedy, work resumes and everything clears. NodeAccidentsSpec has the rows that need a real
-/// node, and WatchedJobsApiSpec shows that every view renders a finding.
-/// </summary>
+/// <summary>Injects each fault into a cluster job, a per-node line and a <c>once</c> line. Either every due time runs exactly once, or within a minute the job has a finding and an alert names the cause. After the remedy, work resumes and all alerts clear. NodeAccidentsSpec covers the faults that need a real node, and WatchedJobsApiSpec checks that every view renders a finding.</summary>
 public sealed class AccidentMatrixSpec
 {
-    /// <summary>In place of a cause: every due time ran.</summary>
+    /// <summary>Used instead of a cause when every due time is expected to run.</summary>
     private const string Ran = "";
 
     private const string Mode = "insecure mode", Typo = "bad minute", SetBack = "clock was set back", Hung = "has not finished";
@@ -100,7 +96,7 @@ public sealed class AccidentMatrixSpec
     {
         using var world = new CrontabWorld();
         Start(world);
-        // A drain leaves work for other nodes.
+        // Node b takes over the work while node a is drained.
         world.Add("b", Once);
         world.Run(5);
         foreach (var stops in new[] { true, false })
@@ -154,7 +150,7 @@ public sealed class AccidentMatrixSpec
         Assert.All(passes.Skip(1), symptoms => Assert.Contains(symptoms, symptom => symptom.Job == Columns[0]));
     }
 
-    // It ends between two due times, when nothing runs.
+    // Returns between two due times, when nothing is running.
     private static Machine Start(CrontabWorld world)
     {
         world.Health = new HealthObserver(world.Now);
@@ -232,15 +228,15 @@ public sealed class AccidentMatrixSpec
         machine.Start();
     }
 
-    /// <param name="Cluster">A part of the alert's cause, or <see cref="Ran"/>. So are the other two.</param>
+    /// <param name="Cluster">Expected substring of the cluster job's alert, or <see cref="Ran"/>. The next two parameters do the same for the lines.</param>
     private sealed record Accident(Action<Machine> Strike, string Cluster, string Plain, string Once)
     {
-        /// <summary>A part of the printed remedy, which <see cref="Remedy"/> carries out.</summary>
+        /// <summary>Expected substring of the finding's remedy, which <see cref="Remedy"/> carries out.</summary>
         public string Advice { get; init; } = "";
 
         public Action<Machine> Remedy { get; init; } = _ => { };
 
-        /// <summary>The jobs run again before anybody looks, so only the alert is left.</summary>
+        /// <summary>The jobs recover before the first health check, so there is an alert but no finding.</summary>
         public bool IsOverAtOnce { get; init; }
     }
 }

@@ -4,7 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>Plain and once lines under seeded edits, pauses, crashes, power cuts, partitions, lost answers and failovers.</summary>
+/// <summary>Per-node and <c>once</c> lines under seeded edits, pauses, crashes, power cuts, network partitions, lost replies and failovers.</summary>
 [Collection(nameof(SchedulingSpec))]
 public sealed class CrontabSimulationSpec
 {
@@ -13,7 +13,7 @@ public sealed class CrontabSimulationSpec
     [Fact]
     public void Keeps_the_guarantees_in_sixty_scenarios() => RunSeeds(1, TestDepth.Share(60));
 
-    /// <summary>New seeds each time. Run by <c>build.sh explore</c>.</summary>
+    /// <summary>Uses new seeds on each run. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);
 
@@ -45,7 +45,7 @@ public sealed class CrontabSimulationSpec
         CheckHealth(world, random);
     }
 
-    // A settled cluster has no problem, even with a paused line. A start that is dropped in silence then has one, and an alert (P10).
+    // A settled cluster is healthy even with a paused line, and a silently dropped start raises a finding and an alert (P10).
     private static void CheckHealth(CrontabWorld world, Random random)
     {
         var (machine, health) = (world.Machines[random.Next(3)], world.Health!);

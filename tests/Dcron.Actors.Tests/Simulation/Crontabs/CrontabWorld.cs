@@ -29,7 +29,7 @@ internal sealed class CrontabWorld : IDisposable
 
     public SimulatedScheduler Scheduler { get; private set; }
 
-    /// <summary>For the next scheduler. Null: every storage format is allowed.</summary>
+    /// <summary>Applies to the next scheduler. Null allows every storage format.</summary>
     public FormatGate? Formats { get; set; }
 
     public List<Machine> Machines { get; } = [];
@@ -40,7 +40,7 @@ internal sealed class CrontabWorld : IDisposable
 
     public IEnumerable<JobEvent> Events => journal.SelectMany(entry => entry.Events);
 
-    /// <summary>Null until a spec sets it, since it costs time.</summary>
+    /// <summary>Null unless a spec sets it, because health checks slow the simulation down.</summary>
     public HealthObserver? Health { get; set; }
 
     public long NextNumber() => ++number;
@@ -101,8 +101,8 @@ internal sealed class CrontabWorld : IDisposable
         return Assert.Single(replies);
     }
 
-    /// <param name="written">The last round reaches the journal, but nothing follows from it.</param>
-    /// <param name="restored">The store is replaced by an empty one.</param>
+    /// <param name="written">Whether the last round is persisted, without its side effects.</param>
+    /// <param name="restored">Whether the store is replaced by an empty one.</param>
     public void FailOver(bool written = false, bool restored = false)
     {
         if (written && Scheduler.Decide(Now)) Scheduler.Persist(Now, conclude: false);
@@ -124,7 +124,7 @@ internal sealed class CrontabWorld : IDisposable
     public void CheckRecovery() =>
         Assert.Equal(SimulatedScheduler.Describe(Scheduler.Partition), SimulatedScheduler.Describe(NewScheduler(Scheduler.Term).Partition));
 
-    // The scheduler's own node is always there, so that an empty list does not mean that the nodes are unknown.
+    // Always include the scheduler's own node, because an empty list would mean that the nodes are unknown.
     private void Observe(HealthObserver health)
     {
         var own = new NodeView("scheduler", "", [NodeRoles.Scheduler], Target.AnyOneNode.Tags, "up", null, null, null, null);
