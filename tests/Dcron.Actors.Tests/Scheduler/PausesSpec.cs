@@ -31,7 +31,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Holds_a_job_that_is_defined_later_also_after_a_takeover()
+    public async Task A_pause_applies_to_a_job_created_after_a_failover()
     {
         var scheduler = await StartAsync();
         await SetAsync(scheduler, new SetPause(null, "", "", null));
@@ -46,7 +46,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task The_first_status_after_a_takeover_has_the_pauses()
+    public async Task The_first_status_after_a_failover_includes_the_pauses()
     {
         var scheduler = await StartAsync();
         await SetAsync(scheduler, new SetPause(null, "", "", null));
@@ -71,7 +71,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Ends_a_pause_whose_time_has_come()
+    public async Task A_timed_pause_expires()
     {
         var scheduler = await StartAsync();
         await SetAsync(scheduler, new SetPause(Pool, "", "", Clock.GetUtcNow().AddSeconds(3)));
@@ -83,7 +83,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Ends_a_pause_whose_time_came_while_no_scheduler_was_there()
+    public async Task Lifts_a_pause_that_expired_while_no_scheduler_was_active()
     {
         var scheduler = await StartAsync();
         await SetAsync(scheduler, new SetPause(Pool, "", "", Clock.GetUtcNow().AddSeconds(3)));
@@ -95,7 +95,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task An_identical_pause_is_no_change_and_another_one_for_the_same_label_replaces_it()
+    public async Task An_identical_pause_changes_nothing_and_a_different_one_replaces_it()
     {
         var scheduler = await StartAsync();
         await SetAsync(scheduler, new SetPause(Pool, "a", "", null));
@@ -107,7 +107,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Is_answered_when_a_partition_that_was_away_has_recorded_it_too()
+    public async Task Replies_only_after_every_partition_has_recorded_the_pause()
     {
         var scheduler = await StartAsync();
         Journal.Hold("partition-0");
@@ -123,7 +123,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Goes_on_after_a_write_that_failed()
+    public async Task Accepts_pauses_again_after_a_failed_write()
     {
         var scheduler = await StartAsync();
         await SetAsync(scheduler, new SetPause(Pool, "", "", null));

@@ -13,7 +13,7 @@ public sealed class PendingNotificationsSpec(ITestOutputHelper output) : Partiti
     private TestProbe Notifier => field ??= NotifierOfTheNode();
 
     [Fact]
-    public async Task Tells_an_end_again_after_a_takeover_until_it_is_confirmed()
+    public async Task Resends_a_result_after_a_failover_until_it_is_confirmed()
     {
         Settings = Settings with { Notifies = true };
         var partition = await StartAsync();
@@ -29,7 +29,7 @@ public sealed class PendingNotificationsSpec(ITestOutputHelper output) : Partiti
     }
 
     [Fact]
-    public async Task Owes_nothing_of_what_ended_before_somebody_wanted_to_hear_of_it()
+    public async Task Sends_no_results_from_before_notifications_were_enabled()
     {
         var partition = await StartAsync();
         var armed = await ArmedAsync(partition, Job("backup"));

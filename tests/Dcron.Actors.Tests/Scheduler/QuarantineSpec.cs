@@ -31,7 +31,7 @@ public sealed class QuarantineSpec
     }
 
     [Fact]
-    public void Stops_no_other_job()
+    public void A_quarantined_job_does_not_affect_other_jobs()
     {
         Assert.NotNull(partition.Queue.Next);
         Assert.Equal(1, partition.Quarantine.Count);
@@ -40,7 +40,7 @@ public sealed class QuarantineSpec
     }
 
     [Fact]
-    public void Is_shown_with_the_reason_and_without_due_times()
+    public void A_quarantined_job_shows_the_reason_and_no_due_times()
     {
         var view = JobViews.Of(partition.Jobs.Find(Poisoned)!, partition, Noon);
 
@@ -50,7 +50,7 @@ public sealed class QuarantineSpec
     }
 
     [Fact]
-    public void Ends_with_a_definition_that_can_be_asked_and_what_was_due_before_is_skipped_with_the_reason()
+    public void A_valid_definition_ends_the_quarantine_and_skips_the_missed_due_times()
     {
         var events = Ask(new JobCommand.Put(Job(Poisoned)), Noon.AddMinutes(5));
 
@@ -63,7 +63,7 @@ public sealed class QuarantineSpec
     }
 
     [Fact]
-    public void Ends_with_the_job()
+    public void Deleting_the_job_ends_the_quarantine()
     {
         Ask(new JobCommand.Delete(Poisoned), Noon.AddMinutes(5));
 
@@ -72,7 +72,7 @@ public sealed class QuarantineSpec
     }
 
     [Fact]
-    public void Begins_when_a_decision_fails()
+    public void An_exception_during_planning_quarantines_the_job()
     {
         partition.Jobs.Set(Good, partition.Jobs.Find(Good)! with { Definition = Job(Good) with { Target = null! } });
         var round = new PartitionRound(partition, Noon.AddHours(1));

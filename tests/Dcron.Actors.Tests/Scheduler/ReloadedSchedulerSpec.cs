@@ -17,7 +17,7 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
     private ReloadedSettings Reloaded => ReloadedSettings.Of(Sys);
 
     [Fact]
-    public async Task Raises_lowers_and_removes_a_limit_within_one_term_and_keeps_counting_what_runs()
+    public async Task Raises_lowers_and_removes_a_limit_while_still_counting_running_attempts()
     {
         Settings = Settings with { Limits = new SlotLimits(1, []) };
         var scheduler = await StartAsync();
@@ -38,7 +38,7 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     [Fact]
-    public async Task A_first_limit_also_holds_for_attempts_that_were_armed_ahead_and_in_the_next_term()
+    public async Task A_new_limit_applies_to_armed_attempts_and_survives_a_failover()
     {
         Settings = Settings with { ArmAhead = TimeSpan.FromSeconds(15) };
         var scheduler = await StartAsync();
@@ -58,7 +58,7 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     [Fact]
-    public async Task Plans_with_reloaded_tags_and_so_does_the_next_scheduler()
+    public async Task Plans_with_reloaded_tags_before_and_after_a_failover()
     {
         var scheduler = await StartAsync();
         var job = Job("a", "* * * * * *");

@@ -15,7 +15,7 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
     private static readonly JobId Name = JobId.Of("a");
 
     [Fact]
-    public async Task The_history_is_told_the_lower_limit_of_a_job_that_does_not_run_again()
+    public async Task Sends_a_lowered_retention_limit_of_an_idle_job_to_the_history()
     {
         var partition = await StartAsync();
         Ready(partition);

@@ -36,7 +36,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void What_is_due_later_moves_at_once()
+    public void An_attempt_that_is_not_yet_due_moves_immediately()
     {
         var story = new ReturnGraceStory(schedule: "0,9 0 12 * * *");
 
@@ -62,7 +62,7 @@ public sealed class ReturnGraceSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_successor_that_answers_ends_the_wait_and_reports_the_true_outcome(bool failsOver)
+    public void An_adopting_successor_ends_the_wait_and_reports_the_real_outcome(bool failsOver)
     {
         var story = Crashed();
         if (failsOver) story.FailOver(fromSnapshot: false, B);
@@ -99,7 +99,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void A_kill_goes_to_the_last_process_of_a_chain_even_if_its_ledger_came_first()
+    public void A_kill_goes_to_the_latest_successor_even_if_ledgers_arrive_out_of_order()
     {
         var story = Crashed();
         story.Ready(C, 60, [A, B], Adopted);
@@ -116,7 +116,7 @@ public sealed class ReturnGraceSpec
     [InlineData("kill", true)]
     [InlineData("replace", true)]
     [InlineData("delete", false)]
-    public void What_was_ordered_during_the_gap_takes_effect_on_return_without_a_retry(string what, bool isKilled)
+    public void Commands_issued_while_the_node_is_away_apply_on_return_without_a_retry(string what, bool isKilled)
     {
         var story = Crashed(what == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *", OverlapPolicy.Replace);
         if (what == "kill") story.Ask(new JobCommand.Kill(Attempt.Execution, "enough"));
@@ -137,7 +137,7 @@ public sealed class ReturnGraceSpec
     [InlineData(OverlapPolicy.Skip, false, false)]
     [InlineData(OverlapPolicy.Queue, false, true)]
     [InlineData(OverlapPolicy.Replace, false, true)]
-    public void A_due_time_during_the_gap_follows_the_overlap_policy(OverlapPolicy policy, bool duringGap, bool inTheEnd)
+    public void A_due_time_while_the_node_is_away_follows_the_overlap_policy(OverlapPolicy policy, bool duringGap, bool inTheEnd)
     {
         var story = Crashed("0,20 0 12 * * *", policy);
 
@@ -156,7 +156,7 @@ public sealed class ReturnGraceSpec
     [InlineData(60, true, true, true)]
     [InlineData(10, false, true, true)]
     [InlineData(60, true, false, false)]
-    public void An_adopted_command_is_cut_off_if_it_is_closed_or_its_reporter_may_not_answer(int returnsAt, bool answers, bool adopted, bool isCutOff)
+    public void Cuts_off_an_adopted_command_that_is_closed_or_reported_by_a_non_successor(int returnsAt, bool answers, bool adopted, bool isCutOff)
     {
         var story = Crashed();
         story.Until(returnsAt);
@@ -199,7 +199,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void Downing_a_successor_that_this_scheduler_never_heard_ends_the_wait()
+    public void Downing_a_successor_that_never_reported_to_this_scheduler_ends_the_wait()
     {
         var story = Crashed();
         story.Ready(B, 60, [A], Adopted);
@@ -213,7 +213,7 @@ public sealed class ReturnGraceSpec
     [Theory]
     [InlineData(false, AttemptState.Running)]
     [InlineData(true, AttemptState.Armed)]
-    public void An_awaited_attempt_says_until_when_and_is_neither_a_stall_nor_late_nor_too_long(bool failsOver, AttemptState state)
+    public void An_awaited_attempt_shows_its_deadline_and_is_not_stalled_late_or_overlong(bool failsOver, AttemptState state)
     {
         var story = new ReturnGraceStory(grace: 3600);
         story.Start();
@@ -233,7 +233,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void A_snapshot_keeps_no_grace_of_a_process_that_is_gone_and_has_no_open_attempt()
+    public void A_snapshot_omits_the_grace_of_a_removed_process_without_open_attempts()
     {
         var story = Crashed();
         story.Ready(B, 60, [A], Adopted);
@@ -247,7 +247,7 @@ public sealed class ReturnGraceSpec
     }
 
     [Fact]
-    public void A_reboot_job_that_skips_overlap_runs_after_the_wait_for_its_run_from_before_the_reboot()
+    public void A_reboot_job_that_skips_overlap_runs_once_its_earlier_run_is_lost()
     {
         var story = new ReturnGraceStory(schedule: "@reboot", change: job => job with { Overlap = OverlapPolicy.Skip });
         story.Tell(new ClusterStarted());

@@ -19,7 +19,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
-    public async Task Runs_a_job_when_it_is_due_and_knows_how_it_ended()
+    public async Task Runs_a_due_job_and_records_its_outcome()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job("a", "@every 10s"));
@@ -51,7 +51,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Begins_a_term_one_higher_with_each_start()
+    public async Task Increments_the_term_on_each_start()
     {
         var scheduler = await StartAllAsync();
         Assert.Equal(1, (await ShowAsync(scheduler)).Term);
@@ -65,7 +65,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Has_as_many_partitions_as_the_cluster_was_created_with()
+    public async Task Keeps_the_partition_count_that_the_cluster_was_created_with()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job("a", "@every 10s"));
@@ -79,7 +79,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Takes_over_what_runs()
+    public async Task Adopts_running_attempts_after_a_failover()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job("a", "@every 10s"));
@@ -96,7 +96,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Runs_reboot_jobs_once_when_the_cluster_starts_and_not_when_another_scheduler_takes_over()
+    public async Task Runs_reboot_jobs_at_cluster_start_but_not_after_a_failover()
     {
         // Save the job while the cluster has no executor, then restart the cluster with one.
         await JoinAsync();
@@ -119,7 +119,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Runs_reboot_jobs_also_when_its_partitions_come_up_after_the_executor()
+    public async Task Runs_reboot_jobs_even_if_the_partitions_start_after_the_executor()
     {
         await JoinAsync();
         await StartDirectoryAsync();
@@ -149,7 +149,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Begins_its_term_after_a_write_that_failed()
+    public async Task Begins_its_term_after_a_failed_write()
     {
         await JoinAsync();
         await StartDirectoryAsync();
@@ -160,7 +160,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Calls_work_of_a_removed_node_lost_one_warrant_later_and_not_before()
+    public async Task Marks_attempts_of_a_removed_node_lost_only_after_one_lease_period()
     {
         var scheduler = await StartAllAsync();
         await RunAsync(scheduler, "a");
@@ -174,7 +174,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Calls_work_of_a_node_lost_as_soon_as_it_is_removed_when_its_death_is_certain()
+    public async Task Marks_attempts_lost_immediately_on_removal_if_the_crash_is_certain()
     {
         var scheduler = await StartAllAsync();
         await RunAsync(scheduler, "a");
@@ -189,7 +189,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     }
 
     [Fact]
-    public async Task Hears_from_the_crash_watch_of_its_node_whose_death_was_certain_before_it_took_over()
+    public async Task Asks_the_crash_detector_for_crashes_confirmed_before_the_failover()
     {
         var scheduler = await StartAllAsync();
         await RunAsync(scheduler, "a");
@@ -214,7 +214,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     [InlineData(true, false)]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public async Task Keeps_what_a_stopped_member_had_not_started_although_the_journal_delayed_the_revocation(bool reportsStop, bool failover)
+    public async Task Keeps_pending_attempts_of_a_stopped_member_despite_a_delayed_revocation(bool reportsStop, bool failover)
     {
         Settings = Settings with { DoubtGrace = TimeSpan.FromSeconds(1) };
         var scheduler = await StartAllAsync();

@@ -31,7 +31,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     [Fact]
-    public async Task A_feature_hears_of_a_change_before_the_next_message()
+    public async Task A_feature_receives_changed_facts_before_the_next_message()
     {
         Features.Add(new SchedulerFeature("new", term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)), message => message is string));
         await JoinAsync();
@@ -50,7 +50,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     [Fact]
-    public async Task An_actor_that_needs_facts_keeps_its_messages_in_order_until_it_has_them()
+    public async Task An_actor_stashes_messages_in_order_until_it_has_the_facts()
     {
         var (scheduler, facts) = (CreateTestProbe(), new SchedulerFacts(null, ExecutorRegistry.Empty, null));
         var actor = Sys.ActorOf(Props.Create(() => new FactsActor(1, scheduler.Ref)));
@@ -66,7 +66,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     [Fact]
-    public async Task Without_tokens_nothing_is_started_for_them()
+    public async Task Starts_no_token_actor_if_there_are_no_tokens()
     {
         var silent = new Reloadable<AlertPolicy>(new AlertPolicy([], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 0));
         var alerting = new Alerting(silent, () => throw new InvalidOperationException("no channel"), () => throw new InvalidOperationException("no channel"));

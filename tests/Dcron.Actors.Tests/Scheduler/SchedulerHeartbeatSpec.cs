@@ -17,7 +17,7 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(P
     private TestProbe Watchdog => field ??= CreateTestProbe("watchdog");
 
     [Fact]
-    public async Task Tells_each_second_what_is_due_next_and_that_all_answer()
+    public async Task Sends_a_heartbeat_with_the_next_due_time_every_second()
     {
         var expected = new ExpectedDue(JobId.Of("a"), clock.GetUtcNow().AddSeconds(5), "*/5 * * * * *", null);
         var beats = Start();
@@ -34,7 +34,7 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(P
     }
 
     [Fact]
-    public async Task Names_a_partition_that_has_not_answered_for_three_beats()
+    public async Task Reports_a_partition_that_missed_three_heartbeats()
     {
         var beats = Start();
         await Watchdog.ExpectMsgAsync<SchedulerBeat>();
@@ -49,7 +49,7 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(P
     }
 
     [Fact]
-    public async Task Falls_silent_itself_when_the_scheduler_does_not_answer()
+    public async Task Stops_sending_heartbeats_when_the_scheduler_does_not_respond()
     {
         var beats = Start();
         await Watchdog.ExpectMsgAsync<SchedulerBeat>();

@@ -12,7 +12,7 @@ public sealed class SchedulerStateSpec
     private readonly SchedulerState state = new();
 
     [Fact]
-    public void Is_the_same_from_its_snapshot_as_from_its_entries()
+    public void Recovers_the_same_state_from_a_snapshot_as_from_journal_entries()
     {
         Assert.True(state.Apply(new ClusterCreated(16, Noon)));
         Assert.True(state.Apply(new TermBegan(1, "n1", Noon)));
@@ -31,7 +31,7 @@ public sealed class SchedulerStateSpec
     }
 
     [Fact]
-    public void Forgets_terms_that_are_long_over()
+    public void Keeps_only_the_last_twenty_terms()
     {
         for (var term = 1; term <= 30; term++) state.Apply(new TermBegan(term, "n1", Noon.AddHours(term)));
 
@@ -39,5 +39,5 @@ public sealed class SchedulerStateSpec
     }
 
     [Fact]
-    public void Knows_its_own_entries() => Assert.False(state.Apply(new TermEntered(1)));
+    public void Does_not_apply_a_partition_journal_entry() => Assert.False(state.Apply(new TermEntered(1)));
 }

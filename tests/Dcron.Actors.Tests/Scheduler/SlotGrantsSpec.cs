@@ -15,7 +15,7 @@ public sealed class SlotGrantsSpec
     private readonly SlotGrants slots = new(new SlotLimits(2, []), partitions: 2);
 
     [Fact]
-    public void Grants_nothing_before_every_partition_has_told_what_runs()
+    public void Grants_no_slots_until_every_partition_has_reported()
     {
         slots.Note(new SlotsNoted(0, 7, 0, [Waits(0)]));
         Assert.Empty(slots.Take(Noon));
@@ -27,7 +27,7 @@ public sealed class SlotGrantsSpec
     }
 
     [Fact]
-    public void Grants_anew_what_a_partition_has_forgotten()
+    public void Grants_a_slot_again_after_the_partition_restarts()
     {
         slots.Note(new SlotsNoted(0, 7, 0, [Waits(0)]));
         slots.Note(new SlotsNoted(1, 9, 0, []));
@@ -41,7 +41,7 @@ public sealed class SlotGrantsSpec
     }
 
     [Fact]
-    public void Shows_how_full_the_limits_are_and_the_first_of_those_who_wait()
+    public void Shows_limit_usage_and_the_head_of_the_queue()
     {
         slots.Note(new SlotsNoted(0, 1, 0, [Waits(0) with { Taken = 2 }]));
         slots.Note(new SlotsNoted(1, 1, 0, [Waits(1)]));

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
-    public async Task A_new_scheduler_reports_no_stalls_rather_than_no_detection()
+    public async Task A_new_scheduler_reports_an_empty_stall_list_instead_of_null()
     {
         await JoinAsync();
         await StartDirectoryAsync();
@@ -35,7 +35,7 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
     }
 
     [Fact]
-    public async Task Detects_an_attempt_that_ignores_its_timeout_and_the_end_of_that()
+    public async Task Detects_an_attempt_that_overruns_its_timeout_and_clears_the_stall_afterwards()
     {
         var scheduler = await StartAsync(StartExecutor, "@manually");
         // A run is refused until the executor has reported to the scheduler.

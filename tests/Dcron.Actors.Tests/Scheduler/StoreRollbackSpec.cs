@@ -19,7 +19,7 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output
         Enumerable.Range(0, 3).SelectMany(p => Journal.Entries($"partition-{p}")).OfType<PartitionEvents>().SelectMany(entry => entry.Events);
 
     [Fact]
-    public async Task The_due_time_is_skipped_and_later_terms_know_the_rollback()
+    public async Task Skips_the_due_time_and_keeps_the_rollback_record_in_later_terms()
     {
         var scheduler = await RestartAsync(catchUp: false, paused: false);
 
@@ -34,7 +34,7 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output
     }
 
     [Fact]
-    public async Task A_paused_catch_up_runs_it_only_after_the_resume()
+    public async Task A_paused_catch_up_runs_the_due_time_only_after_a_resume()
     {
         var scheduler = await RestartAsync(catchUp: true, paused: true);
 
@@ -46,7 +46,7 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output
     }
 
     [Fact]
-    public void A_damaged_notice_counts_as_the_safest_one()
+    public void A_corrupt_rollback_notice_means_paused_without_catch_up()
     {
         File.WriteAllText(file.Path, "{\"At\":");
 

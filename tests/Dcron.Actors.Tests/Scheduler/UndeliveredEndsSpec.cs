@@ -23,7 +23,7 @@ public sealed class UndeliveredEndsSpec
 
     // The parent finishes every second and one dependent job confirms each result, so there is always a new result to send.
     [Fact]
-    public void Tells_a_follower_that_missed_a_message_again_though_others_are_told_meanwhile()
+    public void Resends_to_an_unresponsive_dependent_while_others_receive_new_results()
     {
         var told = new List<int>();
         for (var second = 0; second < 6; second++)
@@ -39,7 +39,7 @@ public sealed class UndeliveredEndsSpec
 
     // An evicted result is a due time of the dependent job, whose outcome no other component could record.
     [Fact]
-    public void Records_as_skipped_what_a_follower_will_never_hear_of()
+    public void Records_a_skip_for_a_result_evicted_before_delivery()
     {
         for (var number = 1; number <= ParentOutbox.MaxUndelivered; number++) Ended(number, [Deaf]);
         var partition = new Partition(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);

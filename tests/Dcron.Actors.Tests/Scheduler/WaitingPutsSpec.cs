@@ -15,7 +15,7 @@ public sealed class WaitingPutsSpec
     private readonly WaitingPuts puts = new(patience: TimeSpan.FromSeconds(10));
 
     [Fact]
-    public void Gives_all_back_in_their_order_once()
+    public void Returns_all_waiting_saves_once_and_in_order()
     {
         puts.Add(Put("b"), ActorRefs.Nobody, Noon);
         puts.Add(Put("a"), ActorRefs.Nobody, Noon);
@@ -25,7 +25,7 @@ public sealed class WaitingPutsSpec
     }
 
     [Fact]
-    public void Forgets_what_nobody_waits_for_any_more()
+    public void Drops_saves_whose_client_has_timed_out()
     {
         puts.Add(Put("a"), ActorRefs.Nobody, Noon);
         puts.Add(Put("b"), ActorRefs.Nobody, Noon.AddSeconds(1));
@@ -34,7 +34,7 @@ public sealed class WaitingPutsSpec
     }
 
     [Fact]
-    public void Refuses_what_a_later_command_for_the_same_job_has_overtaken()
+    public void Rejects_a_save_superseded_by_a_later_command_for_the_same_job()
     {
         puts.Add(Put("a"), ActorRefs.Nobody, Noon);
         puts.Add(Put("b"), ActorRefs.Nobody, Noon);

@@ -3,7 +3,7 @@ namespace Dcron.Actors.Tests.Simulation;
 public sealed class ComplaintSpec
 {
     [Fact]
-    public void Is_put_together_only_where_a_promise_is_broken()
+    public void Formats_the_message_only_if_the_guarantee_is_violated()
     {
         var told = 0;
         Promises.Require(kept: true, $"story {++told}");

@@ -54,7 +54,7 @@ public sealed class AccidentMatrixSpec
     public static TheoryData<string> Rows => [.. Accidents.Keys];
 
     [Theory, MemberData(nameof(Rows))]
-    public void No_due_time_is_missed_in_silence(string row)
+    public void Every_missed_due_time_raises_an_alert(string row)
     {
         using var world = new CrontabWorld();
         var (accident, machine, health) = (Accidents[row], Start(world), world.Health!);
@@ -92,7 +92,7 @@ public sealed class AccidentMatrixSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_deliberate_stop_and_its_end_raise_no_finding_and_no_alert(bool drains)
+    public void A_pause_or_drain_and_its_end_raise_no_finding_or_alert(bool drains)
     {
         using var world = new CrontabWorld();
         Start(world);
@@ -135,7 +135,7 @@ public sealed class AccidentMatrixSpec
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void A_symptom_is_found_within_two_passes_and_is_in_every_later_one(int earlierPasses)
+    public void A_symptom_appears_within_two_passes_and_in_every_later_pass(int earlierPasses)
     {
         using var world = new CrontabWorld();
         var machine = Start(world);
