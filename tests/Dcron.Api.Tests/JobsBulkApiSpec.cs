@@ -25,7 +25,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         Assert.Equal("""{"created":1,"changed":1,"unchanged":1,"deleted":0,"refused":3}""", answer.Json.GetProperty("summary").GetRawText());
         Assert.Equal(["is an array, but a job document must be an object"], Problems(answer, 4));
         Assert.Equal(["name: duplicates the name of item 1"], Problems(answer, 5));
-        Assert.Equal(2, Problems(answer, 3).Count); // the schedule, and no work
+        Assert.Equal(2, Problems(answer, 3).Count); // An invalid schedule, and missing work.
         Assert.Equal("@hourly", (await Client.FindJobAsync(JobId.Of("other"), default))!.Definition.Schedule.Text);
     }
 
@@ -268,7 +268,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
         Assert.All(Client.Projection.Current.Jobs, job => Assert.Equal("imported as paused", job.Pause?.Reason));
     }
 
-    // The node's clock goes on while it works.
+    // Advances the node's fake clock until the request completes.
     private static async Task<Answer> WithTimeAsync(Task<Answer> applying, FakeTimeProvider clock)
     {
         using var patience = new CancellationTokenSource(Patience);

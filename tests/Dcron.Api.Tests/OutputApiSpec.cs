@@ -138,7 +138,7 @@ public sealed class OutputApiSpec : ApiSpec
         return output.Writer;
     }
 
-    /// <summary>Each time is over at once, and something happens before anybody has noticed.</summary>
+    /// <summary>Fires each timer immediately, then runs an action before the caller can observe the timeout.</summary>
     private sealed class HastyClock(Action then) : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

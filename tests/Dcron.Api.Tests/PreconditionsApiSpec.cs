@@ -49,13 +49,13 @@ public sealed class PreconditionsApiSpec : ApiSpec
         Assert.Equal("Job 'backup' does not exist or has been deleted. Nothing was changed.", detail);
     }
 
-    // "1-1a20c5ab180" is the job as it is.
+    // "1-1a20c5ab180" is the job's current ETag.
     [Theory]
     [InlineData("PUT", "If-Match", "*", 200)]
     [InlineData("PUT", "If-Match", "\"7-1a20c5ab180\", \"1-1a20c5ab180\"", 200)]
     [InlineData("PUT", "If-Match", "\"7-1a20c5ab180\", \"of another server\"", 412)]
     [InlineData("PUT", "If-Match", "\"of another server\"", 412)]
-    [InlineData("PUT", "If-Match", "W/\"1-1a20c5ab180\"", 412)] // a weak tag proves nothing for a change
+    [InlineData("PUT", "If-Match", "W/\"1-1a20c5ab180\"", 412)] // If-Match never matches a weak ETag.
     [InlineData("PUT", "If-None-Match", "*", 412)]
     [InlineData("PUT", "If-None-Match", "\"1-1a20c5ab180\"", 412)]
     [InlineData("PUT", "If-None-Match", "W/\"1-1a20c5ab180\"", 412)]

@@ -24,7 +24,7 @@ public sealed class RunsApiSpec : ApiSpec
         Assert.Equal(new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full", ""]), run.Overrides);
     }
 
-    // One that took the place of another stands for that: what runs after the job has never heard of it by its own id.
+    // A rerun resolves to the execution that it replaced, because dependent jobs know only the original ID.
     [Theory]
     [InlineData("backup.20261124T070000Z")]
     [InlineData("backup.20261124T070000Z.m1")]

@@ -55,7 +55,7 @@ public sealed class RecordedApiSpec : ApiSpec
     private static bool IsJobDocument(string name) =>
         name is "JobDocument" or "PreviewRequest" or "ConnectorTls" || name.EndsWith("Work", StringComparison.Ordinal);
 
-    // All that validates a value. Optional members have a question mark.
+    // Renders the validation keywords of a schema. A question mark denotes an optional member.
     private static string Shape(JsonNode node)
     {
         if (node is not JsonObject schema) return node.ToJsonString();

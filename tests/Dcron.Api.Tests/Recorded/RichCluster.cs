@@ -17,7 +17,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Recorded;
 
-/// <summary>A cluster whose responses have their optional members, fractions of seconds, numbers beyond 32 bits, and text that JSON may escape.</summary>
+/// <summary>Test data that covers optional members, fractional seconds, numbers beyond 32 bits, and text that JSON may escape.</summary>
 internal static class RichCluster
 {
     private const string Text = "<a href=\"x\">it's & größer</a>\t😀";
