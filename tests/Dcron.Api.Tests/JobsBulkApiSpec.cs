@@ -13,7 +13,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     private const string Lines = "application/x-ndjson";
 
     [Fact]
-    public async Task Tells_of_each_document_what_became_of_it()
+    public async Task Reports_the_result_of_each_document()
     {
         await Host.PutJobAsync("same", Job("same"));
         await Host.PutJobAsync("other", Job("other", "@daily"));
@@ -30,7 +30,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Takes_an_array_as_well_and_many()
+    public async Task Accepts_a_large_JSON_array()
     {
         var all = string.Join(",\n", Enumerable.Range(0, 2500).Select(i => Job($"job-{i}")));
 
@@ -56,7 +56,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Deletes_what_the_owner_no_longer_has_and_nobody_elses()
+    public async Task Prune_deletes_only_the_omitted_jobs_of_the_given_owner()
     {
         await Host.PutJobAsync("mine", Labelled("mine", "a"));
         await Host.PutJobAsync("theirs", Labelled("theirs", "b"));
@@ -73,7 +73,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Theory]
     [InlineData("")]
     [InlineData("&dryRun=true")]
-    public async Task Warns_of_what_would_keep_jobs_from_running_once_all_are_there(string dryRun)
+    public async Task Warns_of_jobs_that_cannot_run_after_the_whole_batch_is_applied(string dryRun)
     {
         await Host.PutJobAsync("old", Labelled("old", "a"));
         await Host.PutJobAsync("theirs", """{"after":{"jobs":["old"]},"work":{"kind":"noop"}}""");
@@ -91,7 +91,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Touches_no_job_of_another_owner()
+    public async Task Does_not_modify_jobs_of_another_owner()
     {
         await Host.PutJobAsync("theirs", Labelled("theirs", "b"));
         await Host.PutJobAsync("nobodys", Job("nobodys"));
@@ -105,7 +105,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Deletes_nothing_where_something_was_refused()
+    public async Task Skips_pruning_when_a_document_is_rejected()
     {
         await Host.PutJobAsync("mine", Labelled("mine", "a"));
 
@@ -116,7 +116,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_how_far_it_came_where_the_body_cannot_be_read_to_its_end()
+    public async Task Reports_partial_progress_when_the_body_has_a_syntax_error()
     {
         var good = string.Join('\n', Enumerable.Range(0, 3000).Select(i => Job($"job-{i}")));
 
@@ -132,7 +132,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Reads_no_further_where_nearly_all_is_refused()
+    public async Task Stops_reading_after_too_many_rejected_documents()
     {
         var answer = await ApplyAsync(string.Concat(Enumerable.Repeat("1\n", 10_000)) + Job("new"));
 
@@ -141,7 +141,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_what_is_wrong_with_a_member_that_has_no_name()
+    public async Task Reports_a_field_name_that_is_invalid_Unicode()
     {
         var answer = await ApplyAsync("""{"name":"new","schedule":"@daily","work":{"kind":"noop"},"\ud800":1}""");
 
@@ -149,7 +149,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Gathers_no_document_without_an_end()
+    public async Task Rejects_an_oversized_document()
     {
         var answer = await ApplyAsync($"{Job("new")}\n{{\"name\":\"{new string('x', 3 * 1024 * 1024)}\"}}");
         answer.AssertProblem(413, "body-too-large");
@@ -160,7 +160,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [InlineData("[]", "application/json", 400, "invalid-json")]
     [InlineData("{}", "application/json", 400, "invalid-json")]
     [InlineData("[{}]", "text/plain", 415, "unsupported-media-type")]
-    public async Task Refuses_a_body_that_is_none(string body, string type, int status, string kind) =>
+    public async Task Rejects_an_empty_or_unsupported_body(string body, string type, int status, string kind) =>
         (await ApplyAsync(body, type.Length == 0 ? Lines : type)).AssertProblem(status, kind);
 
     [Theory]
@@ -168,10 +168,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [InlineData("?owner=")]
     [InlineData("?dryRun=yes")]
     [InlineData("?dryrun=true")]
-    public async Task Refuses_a_wrong_query(string query) => (await ApplyAsync(Job("new"), query: query)).AssertProblem(400, "invalid-query");
+    public async Task Rejects_an_invalid_query(string query) => (await ApplyAsync(Job("new"), query: query)).AssertProblem(400, "invalid-query");
 
     [Fact]
-    public async Task Waits_a_while_for_the_next_scheduler()
+    public async Task Retries_while_no_scheduler_is_available()
     {
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         Client.Fault = new SchedulerUnavailableException("no scheduler");
@@ -183,7 +183,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Takes_its_own_job_for_its_own_when_the_answer_was_lost()
+    public async Task A_retry_after_a_lost_reply_does_not_report_an_ownership_conflict()
     {
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         Client.LosesAnAnswer = true;
@@ -195,7 +195,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Exports_what_can_be_applied_again()
+    public async Task An_export_can_be_applied_again_without_changes()
     {
         await ApplyAsync(string.Join('\n', Enumerable.Range(0, 1203).Select(i => Job($"job-{i}"))));
 
@@ -208,7 +208,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_what_a_plain_export_leaves_out_and_carries_it_along_in_a_full_one()
+    public async Task A_plain_export_notes_its_omissions_and_a_full_export_includes_them()
     {
         Assert.Equal(201, (await Host.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates":["2026-12-25"]}""")).Status);
         await Host.PutJobAsync("a", Job("a").Replace("\"work\"", "\"calendars\":[\"holidays\"],\"work\"", StringComparison.Ordinal));
@@ -240,7 +240,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task A_reason_that_an_earlier_release_accepted_survives_an_export_and_an_undo()
+    public async Task A_pause_reason_from_an_earlier_release_survives_an_export_and_an_undo()
     {
         await Host.PutJobAsync("old", Job("old"));
         var job = (await Client.FindJobAsync(JobId.Of("old"), default))!;
@@ -256,7 +256,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Pauses_all_that_it_applies_where_it_is_asked_to()
+    public async Task The_paused_parameter_pauses_every_applied_job()
     {
         await Host.PutJobAsync("same", Job("same"));
 

@@ -12,7 +12,7 @@ public sealed class NodesApiSpec : ApiSpec
     private static readonly AttemptView Running = new(Attempt, AttemptState.Running, FakeClient.Now, FakeClient.Now, null);
 
     [Fact]
-    public async Task Shows_a_node_with_what_it_has_to_do()
+    public async Task Shows_a_node_with_its_running_and_armed_attempts()
     {
         Client.Attempts["a"] = NodeAttempts.Of([Running, new(Attempt with { Number = 2 }, AttemptState.Armed, FakeClient.Now.AddSeconds(5), null, null)], 10);
 
@@ -29,7 +29,7 @@ public sealed class NodesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Drains_a_node_and_gives_it_back()
+    public async Task Drains_and_undrains_a_node()
     {
         Client.Attempts["a"] = NodeAttempts.Of([Running], 10);
 
@@ -47,7 +47,7 @@ public sealed class NodesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Waits_until_a_drained_node_has_nothing_left()
+    public async Task Drain_waits_until_the_node_has_no_attempts_left()
     {
         Client.Attempts["a"] = NodeAttempts.Of([Running], 10);
         var draining = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
@@ -65,7 +65,7 @@ public sealed class NodesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_a_node_that_it_does_not_know_or_that_runs_nothing()
+    public async Task Rejects_an_unknown_node_and_draining_a_non_executor()
     {
         Assert.Contains("list nodes with dcron node list", (await Host.GetAsync("/api/nodes/worker-7")).AssertProblem(404, "node-not-found"));
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/drain")).AssertProblem(404, "node-not-found");
@@ -78,6 +78,6 @@ public sealed class NodesApiSpec : ApiSpec
     [InlineData("?wait=25h", "{}", "wait", "invalid-query")]
     [InlineData("", """{"reason": "two\nlines"}""", "reason", "invalid-document")]
     [InlineData("", """{"until": "tomorrow"}""", "until", "invalid-document")]
-    public async Task Refuses_what_it_does_not_understand(string query, string body, string field, string kind) =>
+    public async Task Rejects_an_invalid_drain_request(string query, string body, string field, string kind) =>
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain" + query, body)).AssertField(field, kind);
 }

@@ -16,7 +16,7 @@ public sealed class OutputApiSpec : ApiSpec
     private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
 
     [Fact]
-    public async Task Gives_what_there_is_now()
+    public async Task Returns_the_output_written_so_far()
     {
         Keep(View("a", 1));
         Write("a", 1, new OutputPart(0, "zwölf\n", 7, 0));
@@ -28,7 +28,7 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Sends_each_part_as_it_is_written_and_ends_with_the_attempt()
+    public async Task Streams_output_as_it_is_written_until_the_attempt_ends()
     {
         Keep(View("a", 1));
         var written = Write("a", 1);
@@ -44,7 +44,7 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_programs_where_to_go_on_and_when_it_is_over()
+    public async Task The_event_stream_resumes_from_Last_Event_ID_and_sends_an_end_event()
     {
         Keep(View("a", 1));
         Write("a", 1, new OutputPart(0, "one\n", 4, 0), new OutputPart(104, "two\n", 108, 100)).Complete();
@@ -60,7 +60,7 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Goes_on_where_a_part_comes_just_as_the_wait_for_it_is_over()
+    public async Task Delivers_output_that_arrives_just_as_the_wait_times_out()
     {
         var written = Channel.CreateUnbounded<OutputPart>(new UnboundedChannelOptions { AllowSynchronousContinuations = true });
         var clock = new HastyClock(() =>
@@ -76,7 +76,7 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Takes_the_attempt_that_started_last_unless_told_which()
+    public async Task Defaults_to_the_most_recently_started_attempt()
     {
         Keep(View("a", 1), View("b", 1), View("a", 2) with { StartedAt = FakeClient.Now.AddMinutes(1) });
         Write("a", 1, new OutputPart(0, "first", 5, 0));
@@ -89,7 +89,7 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Waits_for_the_first_attempt_when_it_follows()
+    public async Task Following_output_waits_for_the_first_attempt()
     {
         Keep();
         var following = Host.GetAsync(Path + "?follow=true");
@@ -107,7 +107,7 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_the_attempts_that_there_are()
+    public async Task Lists_the_existing_attempts_when_the_requested_one_is_not_found()
     {
         Keep(View("a", 1), View("b", 1));
 
@@ -117,14 +117,14 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_that_nothing_is_known_of_an_execution() => (await Host.GetAsync(Path)).AssertProblem(404, "execution-not-found");
+    public async Task Returns_404_for_an_unknown_execution() => (await Host.GetAsync(Path)).AssertProblem(404, "execution-not-found");
 
     [Theory]
     [InlineData("follow=yes", "follow")]
     [InlineData("offset=-1", "offset")]
     [InlineData("attempt=0", "attempt")]
     [InlineData("tail=5", "tail")]
-    public async Task Refuses_what_it_does_not_understand(string query, string field) => (await Host.GetAsync($"{Path}?{query}")).AssertField(field, "invalid-query");
+    public async Task Rejects_an_invalid_query(string query, string field) => (await Host.GetAsync($"{Path}?{query}")).AssertField(field, "invalid-query");
 
     private void Keep(params AttemptView[] attempts) => Client.Executions[Id] = new ExecutionView(Id, Trigger.Schedule, 1, [.. attempts]);
 

@@ -38,7 +38,7 @@ public sealed class PausesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Pauses_a_job_for_a_time_and_says_who_did()
+    public async Task Pauses_a_job_until_a_given_time_and_records_the_user()
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""");
 
@@ -56,14 +56,14 @@ public sealed class PausesApiSpec : ApiSpec
     [InlineData("/api/cluster/pause", """{"until": "2000-01-01T00:00:00Z"}""", "until")]
     [InlineData("/api/cluster/pause", """{"by": "a\nb"}""", "by")]
     [InlineData("/api/cluster/resume", """{"by": "a"}""", "by")]
-    public async Task Says_what_is_wrong(string path, string body, string field)
+    public async Task Rejects_an_invalid_pause_request_and_names_the_field(string path, string body, string field)
     {
         (await Host.SendAsync(HttpMethod.Post, path, body)).AssertField(field, "invalid-document");
         Assert.Empty(Client.Pauses);
     }
 
     [Fact]
-    public async Task Says_that_there_is_no_such_pause()
+    public async Task Returns_404_for_an_unknown_pause()
     {
         Assert.Contains("'nothing'", (await Host.SendAsync(HttpMethod.Delete, "/api/pauses/nothing")).AssertProblem(404, "pause-not-found"));
     }

@@ -8,7 +8,7 @@ public sealed class PreconditionsApiSpec : ApiSpec
     private static readonly JobId Job = JobId.Of("backup");
 
     [Fact]
-    public async Task Names_the_definition_with_each_answer_about_a_job()
+    public async Task Job_responses_have_an_ETag_that_changes_only_with_the_definition()
     {
         var put = await Host.PutJobAsync("backup", Backup);
         var paused = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause");
@@ -21,7 +21,7 @@ public sealed class PreconditionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Hands_what_the_client_expects_to_the_scheduler()
+    public async Task Passes_the_expected_version_to_the_scheduler()
     {
         var etag = (await Host.PutJobAsync("backup", Backup)).Headers.ETag!.Tag;
         var version = new JobVersion(1, FakeClient.Now);
@@ -36,7 +36,7 @@ public sealed class PreconditionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_what_the_job_is_where_it_is_not_what_was_expected()
+    public async Task A_failed_precondition_reports_the_current_revision()
     {
         await Host.PutJobAsync("backup", Backup);
         Client.Reply = new JobReply.Changed(Job, new JobVersion(7, FakeClient.Now));
@@ -67,7 +67,7 @@ public sealed class PreconditionsApiSpec : ApiSpec
     [InlineData("GET", "If-None-Match", "\"7-1a20c5ab180\", W/\"1-1a20c5ab180\"", 304)]
     [InlineData("GET", "If-None-Match", "*", 304)]
     [InlineData("GET", "If-None-Match", "\"7-1a20c5ab180\"", 200)]
-    public async Task Judges_each_precondition_as_the_standard_says(string method, string header, string value, int status)
+    public async Task Evaluates_preconditions_according_to_the_HTTP_standard(string method, string header, string value, int status)
     {
         await Host.PutJobAsync("backup", Backup);
 
@@ -81,11 +81,11 @@ public sealed class PreconditionsApiSpec : ApiSpec
     [InlineData("If-Match", "*", 412)]
     [InlineData("If-Match", "\"of another server\"", 412)]
     [InlineData("If-None-Match", "\"of another server\"", 201)]
-    public async Task Judges_them_also_where_there_is_no_such_job(string header, string value, int status) =>
+    public async Task Evaluates_preconditions_for_a_job_that_does_not_exist(string header, string value, int status) =>
         Assert.Equal(status, (await SendAsync(HttpMethod.Put, header, value)).Status);
 
     [Fact]
-    public async Task Looks_again_where_somebody_else_was_faster()
+    public async Task Reevaluates_the_precondition_after_a_concurrent_edit()
     {
         await Host.PutJobAsync("backup", Backup);
         Client.Overtake = command =>
@@ -102,14 +102,14 @@ public sealed class PreconditionsApiSpec : ApiSpec
     [InlineData("PUT", "If-Match", "1-1a20c5ab180")]
     [InlineData("PUT", "If-None-Match", "\"1-1a20c5ab180")]
     [InlineData("GET", "If-None-Match", "yesterday")]
-    public async Task Refuses_a_precondition_that_is_no_tag(string method, string header, string value)
+    public async Task Rejects_a_malformed_ETag(string method, string header, string value)
     {
         (await SendAsync(new HttpMethod(method), header, value)).AssertProblem(400, "bad-request");
         Assert.Empty(Client.Commands);
     }
 
     [Fact]
-    public async Task Judges_both_preconditions_of_a_request()
+    public async Task Evaluates_both_If_Match_and_If_None_Match()
     {
         await Host.PutJobAsync("backup", Backup);
         var answer = await Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)), request =>
@@ -126,7 +126,7 @@ public sealed class PreconditionsApiSpec : ApiSpec
     [InlineData("/api/jobs")]
     [InlineData("/api/jobs:export")]
     [InlineData("/openapi/v1.json")]
-    public async Task Answers_head_like_get_without_a_body(string path)
+    public async Task HEAD_returns_the_same_headers_as_GET_without_a_body(string path)
     {
         await Host.PutJobAsync("backup", Backup);
 

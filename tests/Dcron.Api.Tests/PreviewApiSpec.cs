@@ -5,7 +5,7 @@ namespace Dcron.Api.Tests;
 public sealed class PreviewApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Tells_when_a_job_would_run_and_where()
+    public async Task Previews_the_due_times_and_candidate_nodes_of_a_job()
     {
         Client.Calendars[CalendarId.Of("wednesdays")] = new CalendarDefinition { Name = CalendarId.Of("wednesdays"), Weekly = [DayOfWeek.Wednesday] };
 
@@ -21,11 +21,11 @@ public sealed class PreviewApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Takes_the_document_of_a_whole_job() =>
+    public async Task Accepts_a_complete_job_document() =>
         Assert.Equal(200, (await PreviewAsync("""{"name": "backup", "schedule": "H 3 * * *", "jitter": "5m", "work": {"kind": "shell", "command": "backup.sh"}}""")).Status);
 
     [Fact]
-    public async Task Takes_null_for_what_is_left_out() =>
+    public async Task Treats_null_fields_as_omitted() =>
         Assert.Equal(200, (await PreviewAsync("""{"work": null, "schedule": "H 3 * * *", "name": null}""")).Status);
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class PreviewApiSpec : ApiSpec
     [InlineData("""{"schedule": "@daily", "work": "noop"}""", "work")]
     [InlineData("""{"schedule": "@daily", "calendars": ["holidays"]}""", "calendars")]
     [InlineData("""{"schedule": "@daily", "colour": "red"}""", "colour")]
-    public async Task Names_what_is_wrong(string document, string field) => (await PreviewAsync(document)).AssertField(field);
+    public async Task Rejects_an_invalid_document_and_names_the_field(string document, string field) => (await PreviewAsync(document)).AssertField(field);
 
     private Task<Answer> PreviewAsync(string document, string query = "") => Host.SendAsync(HttpMethod.Post, "/api/preview" + query, document);
 }

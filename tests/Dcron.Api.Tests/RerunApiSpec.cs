@@ -14,7 +14,7 @@ public sealed class RerunApiSpec : ApiSpec
     private static readonly ExecutionId Failed = new(JobId.Of("purge"), FakeClient.Now.AddHours(-1), "m1");
 
     [Fact]
-    public async Task Inherits_inputs_variables_and_arguments()
+    public async Task A_rerun_inherits_inputs_variables_and_arguments()
     {
         var given = new RunOverrides(RunOverrides.None.Environment.Add("DCRON_INPUT_DRY_RUN", "true").Add("LEVEL", "debug"), ["--only=a"]);
 
@@ -24,7 +24,7 @@ public sealed class RerunApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Is_refused_without_an_input_that_was_recorded_masked()
+    public async Task Rejects_a_rerun_when_an_input_was_recorded_masked()
     {
         var answer = await RerunAsync(new RunOverrides(RunOverrides.None.Environment.Add("DCRON_INPUT_TOKEN", "***"), []));
 

@@ -3,7 +3,7 @@ namespace Dcron.Api.Tests;
 public sealed class RevisionsApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Shows_what_a_job_was_defined_as_before()
+    public async Task Lists_earlier_definitions_newest_first()
     {
         foreach (var schedule in (string[])["@hourly", "@daily", "@weekly"])
             await Host.PutJobAsync("backup", $$"""{"schedule": "{{schedule}}", "work": {"kind": "noop"} }""");
@@ -16,7 +16,7 @@ public sealed class RevisionsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Has_none_of_a_job_that_was_never_changed_and_knows_no_job_that_is_not_there()
+    public async Task Returns_no_revisions_for_an_unedited_job_and_404_for_an_unknown_one()
     {
         await Host.PutJobAsync("backup", """{"schedule": "@daily", "work": {"kind": "noop"}}""");
 

@@ -12,7 +12,7 @@ public sealed class RunsApiSpec : ApiSpec
     private static readonly ExecutionId Open = ExecutionId.Parse("backup.20261124T070000Z");
 
     [Fact]
-    public async Task Takes_environment_arguments_and_force()
+    public async Task Accepts_environment_arguments_and_force()
     {
         await Host.PutJobAsync("backup", Backup);
 
@@ -28,7 +28,7 @@ public sealed class RunsApiSpec : ApiSpec
     [Theory]
     [InlineData("backup.20261124T070000Z")]
     [InlineData("backup.20261124T070000Z.m1")]
-    public async Task Runs_in_place_of_the_execution_that_was_the_first_of_its_due_time(string replaced)
+    public async Task A_rerun_replaces_the_original_execution_of_the_due_time(string replaced)
     {
         await Host.PutJobAsync("backup", Backup);
         var again = Open with { Suffix = "m1" };
@@ -43,7 +43,7 @@ public sealed class RunsApiSpec : ApiSpec
     [InlineData("{}")]
     [InlineData("""{"environment":{},"arguments":[],"force":false}""")]
     [InlineData("""{"environment":null}""")]
-    public async Task Runs_the_job_as_it_is_where_nothing_is_asked_for(string body)
+    public async Task Runs_the_job_without_overrides_when_the_request_has_none(string body)
     {
         await Host.PutJobAsync("backup", Backup);
         Assert.Equal(202, (await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", body)).Status);
@@ -59,11 +59,11 @@ public sealed class RunsApiSpec : ApiSpec
     [InlineData("""{"environment":{"A=B":"x"}}""", "environment.A=B")]
     [InlineData("""{"arguments":"--full"}""", "arguments")]
     [InlineData("""{"arguments":[1]}""", "arguments[0]")]
-    public async Task Names_what_is_wrong_with_what_is_asked_for(string body, string field) =>
+    public async Task Rejects_an_invalid_run_request_and_names_the_field(string body, string field) =>
         (await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", body)).AssertField(field);
 
     [Fact]
-    public async Task Means_the_same_run_by_the_same_key_and_another_by_another()
+    public async Task The_idempotency_key_determines_the_execution_id()
     {
         await Host.PutJobAsync("backup", Backup);
         foreach (var key in (string[])["0b6a3c1e-7d1f-4c88-9c0a-000000000001", "\"0b6a3c1e-7d1f-4c88-9c0a-000000000001\"", "x"]) Assert.Equal(202, (await RunAsync(key)).Status);
@@ -78,11 +78,11 @@ public sealed class RunsApiSpec : ApiSpec
     [InlineData("")]
     [InlineData("a\tb")]
     [InlineData("256")]
-    public async Task Refuses_a_key_that_is_none(string key) =>
+    public async Task Rejects_an_invalid_idempotency_key(string key) =>
         (await RunAsync(key == "256" ? new string('a', 256) : key)).AssertProblem(400, "bad-request");
 
     [Fact]
-    public async Task Says_that_a_run_with_a_key_may_be_repeated_when_nobody_answers()
+    public async Task Reports_a_run_with_an_idempotency_key_as_safe_to_retry()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered. It is safe to repeat it.");
 
@@ -94,7 +94,7 @@ public sealed class RunsApiSpec : ApiSpec
     [InlineData("""{"reason":"it hangs"}""", "killed: it hangs")]
     [InlineData("""{"by":"ada"}""", "killed by ada")]
     [InlineData("""{"by":"ada","reason":"it hangs"}""", "killed by ada: it hangs")]
-    public async Task Kills_an_open_execution_and_says_where(string? body, string reason)
+    public async Task Kills_an_unfinished_execution_and_returns_its_nodes(string? body, string reason)
     {
         Keep(outcome: null);
 
@@ -105,7 +105,7 @@ public sealed class RunsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_what_is_over_from_what_never_was()
+    public async Task Kill_returns_404_for_an_unknown_execution_and_409_for_a_finished_one()
     {
         (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{Open}/kill")).AssertProblem(404, "execution-not-found");
         Keep(Outcome.Succeeded);
@@ -118,7 +118,7 @@ public sealed class RunsApiSpec : ApiSpec
         (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{Open}/kill", """{"reason":"a\nb"}""")).AssertField("reason");
 
     [Fact]
-    public async Task Shows_what_a_run_asked_for_while_it_is_open()
+    public async Task Shows_the_overrides_of_an_unfinished_run()
     {
         Keep(outcome: null);
         Client.Executions[Open] = Client.Executions[Open] with

@@ -13,7 +13,7 @@ public sealed class ScheduleApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_ten_from_now_in_UTC_unless_told_otherwise()
+    public async Task Defaults_to_the_next_ten_due_times_in_UTC()
     {
         var answer = await Host.GetAsync("/api/schedule/preview?schedule=@hourly");
 
@@ -24,7 +24,7 @@ public sealed class ScheduleApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Begins_after_from()
+    public async Task Lists_only_due_times_after_the_from_parameter()
     {
         var answer = await Host.GetAsync("/api/schedule/preview?schedule=@hourly&count=1&from=2027-01-01T00:00:00Z");
 
@@ -32,7 +32,7 @@ public sealed class ScheduleApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Takes_the_slot_of_H_from_the_name()
+    public async Task Derives_the_value_of_H_from_the_job_name()
     {
         var slots = new HashSet<string>();
         foreach (var name in new[] { "a", "b", "c", "d" })
@@ -42,7 +42,7 @@ public sealed class ScheduleApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_no_due_times_of_a_schedule_that_has_none()
+    public async Task Returns_no_due_times_for_a_manual_schedule()
     {
         var answer = await Host.GetAsync("/api/schedule/preview?schedule=@manually");
 
@@ -60,13 +60,13 @@ public sealed class ScheduleApiSpec : ApiSpec
     [InlineData("schedule=@hourly&name=Capital", "name")]
     [InlineData("schedule=@hourly&from=soon", "from")]
     [InlineData("schedule=@hourly&zone=UTC", "zone")]
-    public async Task Refuses_by_the_name_of_the_parameter(string query, string field)
+    public async Task Rejects_an_invalid_query_and_names_the_parameter(string query, string field)
     {
         (await Host.GetAsync("/api/schedule/preview?" + query)).AssertField(field, "invalid-query");
     }
 
     [Fact]
-    public async Task Suggests_the_parameter_that_was_probably_meant()
+    public async Task Suggests_a_correction_for_a_misspelled_parameter()
     {
         var answer = await Host.GetAsync("/api/schedule/preview?schedule=@hourly&timezon=UTC");
 

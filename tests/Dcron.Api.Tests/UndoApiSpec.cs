@@ -52,7 +52,7 @@ public sealed class UndoApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Repeated_undo_goes_back_through_every_change_and_skips_requests_that_changed_nothing()
+    public async Task Repeated_undo_reverts_every_change_and_skips_no_op_requests()
     {
         (string, string?)[] requests =
         [
@@ -113,7 +113,7 @@ public sealed class UndoApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task After_an_unrecorded_change_no_older_one_passes_for_the_latest()
+    public async Task Refuses_to_undo_the_latest_change_when_it_was_not_recorded()
     {
         await Host.PutJobAsync("j", Backup);
         var id = (await RunAsync("change list -o name")).Out.Trim();

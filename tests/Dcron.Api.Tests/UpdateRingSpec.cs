@@ -11,7 +11,7 @@ public sealed class UpdateRingSpec
     private readonly UpdateRing ring = new("g", capacity: 4);
 
     [Fact]
-    public void Numbers_what_it_hears_and_gives_what_came_after_a_number()
+    public void Numbers_updates_and_returns_those_after_a_given_number()
     {
         Hear(1, 2, 3);
 
@@ -28,7 +28,7 @@ public sealed class UpdateRingSpec
     [InlineData(2, false, new long[] { 3, 4, 5, 6 })]
     [InlineData(1, true, new long[] { 3, 4, 5, 6 })]
     [InlineData(5, false, new long[] { 6 })]
-    public void Says_when_some_are_not_there_any_more(long after, bool misses, long[] rest)
+    public void Reports_missed_updates_after_they_are_overwritten(long after, bool misses, long[] rest)
     {
         Hear(1, 2, 3);
         Hear(4, 5, 6);
@@ -38,7 +38,7 @@ public sealed class UpdateRingSpec
     }
 
     [Fact]
-    public void Tells_whoever_waits_that_there_are_others()
+    public void Signals_waiting_readers_when_an_update_arrives()
     {
         ring.After(0, 10, out _, out var changed);
         Assert.False(changed.IsCompleted);
@@ -58,7 +58,7 @@ public sealed class UpdateRingSpec
     [InlineData("g-1x", null)]
     [InlineData("g-99999999999999999999", null)]
     [InlineData("", null)]
-    public void Reads_a_place_of_its_own_only(string text, long? place) => Assert.Equal(place, EventPlace.Read("g", text));
+    public void Parses_only_valid_event_ids_of_its_own_generation(string text, long? place) => Assert.Equal(place, EventPlace.Read("g", text));
 
     private void Hear(params long[] terms) => ring.Add(new UpdateBatch([.. terms.Select(t => new Update.TermBegan(Noon, t, "n1"))]));
 

@@ -18,7 +18,7 @@ namespace Dcron.Api.Tests.Metrics;
 public sealed class MetricsEndpointSpec
 {
     [Fact]
-    public async Task Gives_Prometheus_what_the_meters_of_Dcron_count()
+    public async Task Exposes_Dcron_meters_in_Prometheus_format()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -38,7 +38,7 @@ public sealed class MetricsEndpointSpec
     }
 
     [Fact]
-    public async Task The_first_scrape_already_knows_that_no_node_can_run_a_job()
+    public async Task The_first_scrape_reports_a_job_without_an_eligible_node_as_unhealthy()
     {
         var (client, name) = (new FakeClient(), JobId.Of("stranded"));
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() };

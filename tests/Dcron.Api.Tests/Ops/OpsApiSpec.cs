@@ -11,7 +11,7 @@ namespace Dcron.Api.Tests.Ops;
 public sealed class OpsApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Lists_the_palettes_with_their_commands_and_arguments()
+    public async Task Lists_the_command_groups_with_their_commands_and_arguments()
     {
         var palettes = (await Host.GetAsync("/api/ops")).Json.GetProperty("items").EnumerateArray().ToList();
 
@@ -24,7 +24,7 @@ public sealed class OpsApiSpec : ApiSpec
     [InlineData("dcron pause -j nightly -r 'the disk is full'")]
     [InlineData("dcron pause nightly \"the disk is full\"")]
     [InlineData("dcron pause --reason 'the disk is full' -J nightly")]
-    public async Task Takes_arguments_by_switch_or_place(string line)
+    public async Task Accepts_named_and_positional_arguments(string line)
     {
         await Host.PutJobAsync("nightly", """{"schedule":"@daily","work":{"kind":"noop"}}""");
 
@@ -35,7 +35,7 @@ public sealed class OpsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Answers_in_lines_for_people()
+    public async Task Returns_human_readable_text()
     {
         await Host.PutJobAsync("nightly", """{"schedule":"0 3 * * *","work":{"kind":"noop"}}""");
 
@@ -67,13 +67,13 @@ public sealed class OpsApiSpec : ApiSpec
     [InlineData("cluster leave gone", "Node 'gone' is not in the cluster")]
     [InlineData("cluster down a", "'a' is still reachable. Downing a node stops it immediately")]
     [InlineData("dcron drain b", "Node 'b' cannot be drained because it does not have the executor role.")]
-    public async Task Says_what_is_wrong_with_a_line(string line, string why)
+    public async Task Explains_why_a_command_line_is_rejected(string line, string why)
     {
         Assert.StartsWith(why, (await SendAsync(line)).AssertProblem(409, "ops-refused"));
     }
 
     [Fact]
-    public async Task Takes_nodes_out_of_work()
+    public async Task Drains_and_undrains_a_node()
     {
         Assert.Equal("drained a; run 'cluster show' to see its remaining attempts\n", await RunAsync("dcron drain a -r 'a new disk'"));
         Assert.StartsWith("undrained a", await RunAsync("dcron undrain a"));
@@ -87,7 +87,7 @@ public sealed class OpsApiSpec : ApiSpec
     public async Task Undraining_an_unknown_node_succeeds() => Assert.Equal("gone was not drained\n", await RunAsync("dcron undrain gone"));
 
     [Fact]
-    public async Task Is_a_problem_when_no_scheduler_answers()
+    public async Task Returns_a_problem_for_an_unavailable_scheduler_or_a_missing_command()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered.");
 
@@ -109,7 +109,7 @@ public sealed class OpsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Follows_until_the_listener_leaves()
+    public async Task Cluster_tail_streams_cluster_events()
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/api/ops") { Content = ApiHost.Json("""{"line":"cluster tail"}"""u8.ToArray()) };
         using var response = await Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);

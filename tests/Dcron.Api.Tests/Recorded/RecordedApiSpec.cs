@@ -14,21 +14,21 @@ public sealed class RecordedApiSpec : ApiSpec
     private const string Folder = "tests/Dcron.Api.Tests/Recorded";
 
     [Fact]
-    public Task Minimal_responses_are_as_recorded()
+    public Task Minimal_responses_match_the_recording()
     {
         ApiWorld.Fill(Client);
         return ReplayAsync("minimal.txt");
     }
 
     [Fact]
-    public Task Responses_with_every_optional_member_are_as_recorded()
+    public Task Responses_with_every_optional_member_match_the_recording()
     {
         RichCluster.Fill(Client);
         return ReplayAsync("rich.txt");
     }
 
     [Fact]
-    public void Every_operation_that_answers_JSON_has_a_recorded_success()
+    public void Every_operation_that_returns_JSON_has_a_recorded_success()
     {
         var lines = Read("minimal.txt").Concat(Read("rich.txt")).ToList();
         var succeeded = lines.Where((_, i) => lines.ElementAtOrDefault(i + 1) is ['<', ' ', '2', ..])
@@ -44,7 +44,7 @@ public sealed class RecordedApiSpec : ApiSpec
     }
 
     [Fact]
-    public void Schemas_are_as_recorded()
+    public void Schemas_match_the_recording()
     {
         var schemas = Host.Contract.Document["components"]!["schemas"]!.AsObject().OrderBy(schema => schema.Key, StringComparer.Ordinal);
 

@@ -13,7 +13,7 @@ public sealed class SignInSettingsSpec : IDisposable
         """);
 
     [Fact]
-    public void Groups_are_any_text_and_the_secret_is_not_printed()
+    public void Accepts_any_group_name_and_does_not_print_the_client_secret()
     {
         var config = loading.Load();
 
@@ -35,7 +35,7 @@ public sealed class SignInSettingsSpec : IDisposable
     [InlineData("requires HTTPS", "certificates.authority=none.pem")]
     [InlineData("cannot be read", "certificates.authority=none.pem")]
     [InlineData("must begin with CN=", "certificates.authority=none.pem", "certificates.roles.ada=viewer")]
-    public void What_is_wrong_keeps_the_node_from_starting(string problem, params string[] settings) =>
+    public void Invalid_sign_in_settings_prevent_the_node_from_starting(string problem, params string[] settings) =>
         Assert.Contains(problem, string.Join('\n', loading.Set([.. settings.Select(one => "dcron.auth." + one)]).Problems()), StringComparison.Ordinal);
 
     public void Dispose() => loading.Dispose();
