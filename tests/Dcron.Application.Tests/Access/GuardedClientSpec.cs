@@ -12,7 +12,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Tests.Access;
 
-/// <summary>What takes more jobs, or more time, than a real node is given in a test.</summary>
+/// <summary>Cases that need more jobs or more elapsed time than is practical on a real test node.</summary>
 public sealed class GuardedClientSpec : IDisposable
 {
     private readonly FakeClient whole = new();

@@ -13,7 +13,7 @@ using Dcron.Storage.Etcd;
 
 namespace Dcron.Application.Tests.Access;
 
-/// <summary>Each case is allowed by default, and refused with its setting.</summary>
+/// <summary>Each action is allowed by default, and rejected when its restriction is configured.</summary>
 public sealed class RestrictionsSpec
 {
     private const string Protect = "protect-admin-pauses=on";
@@ -42,7 +42,7 @@ public sealed class RestrictionsSpec
 
         Assert.False(await IsAllowedAsync(Editor, setting, put));
         Assert.True(await IsAllowedAsync(Editor with { Labels = [] }, setting, put));
-        // The job has the value by now, so the team can go on editing it.
+        // The stored job already has the value, so the team can still edit the job.
         Assert.True(await IsAllowedAsync(Editor, setting, client => client.SendAsync(new JobCommand.Put(wanted with { Description = "new" }), default)));
         Keep(Job);
         Assert.True(await IsAllowedAsync(Editor, setting: null, put));

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Application.Tests.Access;
 
-/// <summary>The event stream of a watcher who is limited to labels, after a job's name was reused. The client holds only the jobs that they may see.</summary>
+/// <summary>The event stream of a label-scoped caller after a job's name is reused. The fake client holds only the jobs that the caller may see.</summary>
 public sealed class SkipEventsSpec
 {
     private static readonly JobId Shop = JobId.Of("shop");

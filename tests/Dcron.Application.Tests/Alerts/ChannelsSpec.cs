@@ -6,7 +6,7 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Tests.Alerts;
 
-/// <summary>From the settings to what a server on loopback gets.</summary>
+/// <summary>End-to-end tests from channel settings to the messages that a loopback server receives.</summary>
 public sealed class ChannelsSpec : IDisposable
 {
     private const string Output = "psql: \"vat_rate\" <b>fehlt</b> für ``` <!channel>\n.\n{{ .Id }}";

@@ -35,7 +35,7 @@ public sealed class HeartbeatSpec
         {
             question.SetResult(seen);
             clock.Advance(settings.HeartbeatEvery);
-            // The next question shows that the previous round has ended.
+            // The next check starts only after the previous round has ended.
             question = await probe.NextAsync();
             Assert.Equal(beats, server.Received.Count);
         }

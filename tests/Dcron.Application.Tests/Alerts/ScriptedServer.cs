@@ -15,7 +15,7 @@ internal sealed class ScriptedServer : IDisposable
 
     public int Port => ((IPEndPoint)listener.LocalEndpoint).Port;
 
-    /// <param name="reply">The reply to a command or to the final dot; null: the usual one; empty: none.</param>
+    /// <param name="reply">Returns the reply to a command or to the final dot: null for the default reply, or empty for no reply.</param>
     public ScriptedServer Smtp(Func<string, string?> reply) => Start(async (reader, writer) =>
     {
         await writer.WriteAsync("220 test\r\n");

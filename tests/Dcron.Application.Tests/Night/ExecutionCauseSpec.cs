@@ -5,7 +5,7 @@ using static Dcron.Core.Primitives.Outcome;
 
 namespace Dcron.Application.Tests.Night;
 
-/// <summary>The card of one execution, and the grid. The history is more than a year old.</summary>
+/// <summary>Root cause details of one execution, and the workflow grid. The test history is more than a year old.</summary>
 public sealed class ExecutionCauseSpec
 {
     private readonly PastNight night = PastNight.New().Job("top").Job("left", "after top").Job("right", "after top").Job("join", "after left right");

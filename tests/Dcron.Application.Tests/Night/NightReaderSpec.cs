@@ -142,7 +142,7 @@ public sealed class NightReaderSpec
             }
         }
 
-        // So many due times take several requests.
+        // Enough due times to need several requests.
         for (var i = 0; i < 45; i++) night.Job($"frequent{i}", "@every 1s", team: "other");
         var question = PastNight.All with { Owner = "data" };
 

@@ -18,7 +18,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Application.Tests.Night;
 
-/// <summary>A history that a test writes, behind the reads of a client. Due times are accounted for by the real rules.</summary>
+/// <summary>A fake client backed by a history that the test builds. It uses the real accounting rules for due times.</summary>
 public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
 {
     public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
@@ -36,17 +36,17 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
 
     public int Accounts { get; private set; }
 
-    /// <summary>False: as during an upgrade from a release without summaries.</summary>
+    /// <summary>Set to false to simulate an upgrade from a release without summaries.</summary>
     public bool Summarizes { get; set; } = true;
 
-    /// <summary>Executions that the history has lost, while the scheduler still remembers them without their output.</summary>
+    /// <summary>Executions that were trimmed from the history, but that the scheduler still holds without their output.</summary>
     public HashSet<ExecutionId> JustTrimmed { get; } = [];
 
     public DateTimeOffset? TrimmedThrough { get; set; }
 
     public bool IsUnavailable { get; set; }
 
-    /// <summary>It stands still, so the queue advances only when a test says so.</summary>
+    /// <summary>A frozen clock, so the repair queue advances only when a test calls it.</summary>
     public TimeProvider Clock { get; } = new FakeTimeProvider(Midnight.AddDays(1));
 
     public RepairQueue Queue => field ??= new RepairQueue(this, Clock, this);
@@ -96,7 +96,7 @@ public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
         return this;
     }
 
-    /// <summary>An execution ends now, and replaces an earlier record of the same ID.</summary>
+    /// <summary>Records an execution as finished now, replacing any earlier record with the same ID.</summary>
     public PastNight Finished(ExecutionId id, Outcome outcome, Trigger trigger = Trigger.Backfill, string? inPlaceOf = null)
     {
         var at = Clock.GetUtcNow();

@@ -6,7 +6,7 @@ using static Dcron.Core.Primitives.Outcome;
 
 namespace Dcron.Application.Tests.Night;
 
-/// <summary>A chain of two that failed at 01:00, 02:00 and 03:00.</summary>
+/// <summary>The fixture is a two-job workflow that failed at 01:00, 02:00 and 03:00.</summary>
 public sealed class RepairQueueSpec
 {
     private readonly PastNight night = PastNight.New().Job("head", "0 1,2,3 * * *", overlap: "skip").Job("tail", "after head");

@@ -5,7 +5,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>Nodes a and b can schedule; a begins term 1 at 0 s.</summary>
+/// <summary>Nodes a and b are scheduler nodes, and a begins term 1 at 0 s.</summary>
 public sealed class AbsenceSpec
 {
     private static readonly NodeLife B = new("b", Story.At(-10), DateTimeOffset.MaxValue);
