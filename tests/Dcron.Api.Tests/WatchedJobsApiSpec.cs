@@ -18,7 +18,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [InlineData("export")]
     [InlineData("export --full")]
     [InlineData("crontab export")]
-    public async Task Exports_omit_watched_jobs_and_say_so(string command)
+    public async Task Exports_omit_watched_jobs_with_a_warning(string command)
     {
         KeepWatched();
         KeepNative("ordinary");
@@ -36,7 +36,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [InlineData("job edit php", 1)]
     [InlineData("run php --dry-run --env A=1", 1)]
     [InlineData("job backfill php --from 2026-11-20T00:00:00Z --to 2026-11-21T00:00:00Z --dry-run", 1)]
-    public async Task Commands_name_file_line_and_node(string command, int exitCode)
+    public async Task Commands_show_the_file_line_and_node_of_a_watched_job(string command, int exitCode)
     {
         KeepWatched();
 
@@ -121,7 +121,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Every_view_renders_the_problem_of_a_job_and_clears_with_it()
+    public async Task Every_view_shows_a_job_problem_until_it_is_resolved()
     {
         const string Cause = "/etc/cron.d/php: insecure mode";
         var job = KeepWatched();
@@ -166,7 +166,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Crontab_problems_reach_doctor_but_no_caller_with_a_label_scope()
+    public async Task Crontab_problems_appear_in_doctor_but_are_hidden_from_label_scoped_callers()
     {
         Client.Nodes = [.. Client.Nodes.Select(node => node with { Problems = node.Problems.Add("crontabs", $"/etc/cron.d/{node.Name}:7: bad minute") })];
         using var access = new CallerContext(new AccessSettings(Required: true), Client.Tokens.Copy, Client.Tokens.Clock);

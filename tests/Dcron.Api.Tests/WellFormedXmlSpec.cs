@@ -8,7 +8,7 @@ public sealed class WellFormedXmlSpec : ApiSpec
     [Theory]
     [InlineData(0xFFFE)]
     [InlineData(0xFFFF)]
-    public async Task A_badge(int character)
+    public async Task A_badge_replaces_characters_that_are_invalid_in_XML(int character)
     {
         var badge = await Host.Http.GetStringAsync("/api/badge?label=" + Uri.EscapeDataString($"team=a{(char)character}"));
 
@@ -20,7 +20,7 @@ public sealed class WellFormedXmlSpec : ApiSpec
     [InlineData(0xD800)]
     [InlineData(0x1B)]
     [InlineData(0)]
-    public void A_template(int character)
+    public void A_template_replaces_characters_that_are_invalid_in_XML(int character)
     {
         var body = DkronTemplate.Parse("<a>{{ .Output }}</a>").Fill(_ => $"<é\U0001F600{(char)character}", "html");
 

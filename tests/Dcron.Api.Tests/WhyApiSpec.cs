@@ -7,7 +7,7 @@ public sealed class WhyApiSpec : ApiSpec
     private const string Nightly = """{"schedule":"0 3 * * *","work":{"kind":"noop"}}""";
 
     [Fact]
-    public async Task Answers_with_what_keeps_the_job_from_running_and_what_became_of_its_due_times()
+    public async Task Returns_the_current_blockers_and_the_outcomes_of_past_due_times()
     {
         await Host.PutJobAsync("backup", Nightly);
         Client.Why = job => new WhyAnswer(job, FakeClient.Now.AddHours(20), ["It is paused."], [new AccountingEntry(FakeClient.Now, "Skipped", "The job was paused", null, null)]);
@@ -24,7 +24,7 @@ public sealed class WhyApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Answers_of_one_instant_why_nothing_was_due_then()
+    public async Task Explains_why_nothing_was_due_at_a_given_time()
     {
         await Host.PutJobAsync("backup", Nightly);
         Client.Why = job => new WhyAnswer(job, null, [], []) { At = FakeClient.Now, NothingDue = ["It did not exist."] };
@@ -41,7 +41,7 @@ public sealed class WhyApiSpec : ApiSpec
     [InlineData("at=2026-11-24T07:00:00Z&from=2026-11-24T07:00:00Z", "at")]
     [InlineData("from=2026-11-24T07:00:01Z&to=2026-11-24T07:00:00Z", "from")]
     [InlineData("form=2026-11-24T07:00:00Z", "form")]
-    public async Task Refuses_what_it_does_not_understand(string query, string field)
+    public async Task Rejects_an_invalid_query(string query, string field)
     {
         await Host.PutJobAsync("backup", Nightly);
 
@@ -49,7 +49,7 @@ public sealed class WhyApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_a_time_with_too_many_due_times_and_a_job_that_there_is_not()
+    public async Task Rejects_an_oversized_range_and_an_unknown_or_invalid_job()
     {
         await Host.PutJobAsync("backup", Nightly);
         Client.LongestAccount = TimeSpan.FromHours(3);

@@ -10,7 +10,7 @@ public sealed class AccessSettingsSpec
     [InlineData("auto", true, true, 0)]
     [InlineData("required", false, true, 0)]
     [InlineData("anonymous", true, false, 1)]
-    public void Asks_with_a_certificate_and_warns_where_that_is_turned_off(string mode, bool secured, bool asks, int warned)
+    public void A_certificate_enables_authentication_and_disabling_it_causes_a_warning(string mode, bool secured, bool asks, int warned)
     {
         var (settings, warnings) = (new Settings(), new List<string>());
         settings.Set("dcron.auth.mode", mode, "the test");
@@ -19,7 +19,7 @@ public sealed class AccessSettingsSpec
     }
 
     [Fact]
-    public void Refuses_another_mode_and_a_proxy_by_name()
+    public void Rejects_an_unknown_mode_and_a_proxy_given_by_host_name()
     {
         using var loading = new Loading();
 

@@ -30,7 +30,7 @@ public sealed class GuardedClientSpec : IDisposable
     public void Dispose() => access.Dispose();
 
     [Fact]
-    public async Task Pages_through_a_few_jobs_among_many_of_others()
+    public async Task Paginates_a_few_visible_jobs_among_many_hidden_ones()
     {
         for (var i = 1; i <= 3300; i++) Keep($"job{i:0000}", i % 1100 == 0 ? "web" : "db");
 
@@ -44,7 +44,7 @@ public sealed class GuardedClientSpec : IDisposable
     [Theory]
     [InlineData(-10, false)]
     [InlineData(1, true)]
-    public async Task Hides_the_runs_of_an_earlier_job_of_that_name_but_not_a_backfill(int startedAfterDays, bool seen)
+    public async Task Hides_runs_of_a_previous_job_with_the_same_name_but_not_backfills(int startedAfterDays, bool seen)
     {
         Keep("backup", "web");
         var (id, started) = (ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now.AddDays(-10)), FakeClient.Now.AddDays(startedAfterDays));

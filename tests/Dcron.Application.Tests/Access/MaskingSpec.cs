@@ -10,7 +10,7 @@ namespace Dcron.Application.Tests.Access;
 public sealed class MaskingSpec
 {
     [Fact]
-    public void Hides_the_default_of_an_input_that_is_a_secret_by_its_name()
+    public void Masks_the_default_of_an_input_whose_name_suggests_a_secret()
     {
         var (name, work) = (JobId.Of("load"), new HttpWork { Url = "https://example.org" });
         var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
@@ -33,7 +33,7 @@ public sealed class MaskingSpec
     }
 
     [Fact]
-    public void Takes_three_stars_for_a_value_only_where_nobody_is_asked()
+    public void Accepts_the_mask_as_a_literal_value_only_without_authentication()
     {
         var (name, work) = (JobId.Of("stars"), new HttpWork { Url = "https://example.org", Body = "***" });
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };

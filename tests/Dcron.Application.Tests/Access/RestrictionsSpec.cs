@@ -35,7 +35,7 @@ public sealed class RestrictionsSpec
     [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "ada@example.org, eve@example.com")]
     [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "eve@notexample.org")]
     [InlineData("limited.owner-email-domains=[\"example.org\"]", 0, false, "eve%example.com@example.org")]
-    public async Task A_field_of_a_job(string setting, int priority, bool ignoreBlackouts, string email)
+    public async Task A_label_scoped_editor_cannot_set_a_restricted_job_field(string setting, int priority, bool ignoreBlackouts, string email)
     {
         var wanted = Job with { Priority = priority, IgnoreBlackouts = ignoreBlackouts, Owner = new Owner("", email) };
         Func<GuardedClient, Task> put = client => client.SendAsync(new JobCommand.Put(wanted), default);
@@ -54,7 +54,7 @@ public sealed class RestrictionsSpec
         client => client.SendAsync(new JobCommand.Put(Job with { Owner = new Owner("", "ada.l+cron@Example.org") }), default)));
 
     [Fact]
-    public async Task A_run_during_a_pause_of_all_jobs()
+    public async Task Manual_runs_during_a_cluster_pause_can_be_restricted()
     {
         const string setting = "limited.run-during-pause=off";
         Assert.True(await IsAllowedAsync(Editor, setting, RunAsync));
@@ -70,7 +70,7 @@ public sealed class RestrictionsSpec
     [InlineData("lift")]
     [InlineData("replace")]
     [InlineData("run")]
-    public Task An_administrators_pause_of_a_label(string action) => AssertProtectedAsync(
+    public Task A_label_pause_by_an_administrator_can_be_protected_from_editors(string action) => AssertProtectedAsync(
         byAdministrator =>
         {
             whole.Pauses.Clear();
@@ -87,7 +87,7 @@ public sealed class RestrictionsSpec
     [InlineData("lift")]
     [InlineData("replace")]
     [InlineData("run")]
-    public Task An_administrators_pause_of_a_job(string action) => AssertProtectedAsync(
+    public Task A_job_pause_by_an_administrator_can_be_protected_from_editors(string action) => AssertProtectedAsync(
         byAdministrator => Keep(Job, new Pause(FakeClient.Now, "") { ByAdministrator = byAdministrator }),
         client => action switch
         {
@@ -119,7 +119,7 @@ public sealed class RestrictionsSpec
     [InlineData("max-priority=101")]
     [InlineData("owner-email-domains=[\"ada@example.org\"]")]
     [InlineData("ignore-blackouts=never")]
-    public void A_wrong_value_is_refused(string setting)
+    public void Rejects_an_invalid_restriction_setting(string setting)
     {
         using var loading = new Loading();
 

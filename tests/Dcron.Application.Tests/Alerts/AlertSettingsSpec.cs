@@ -11,7 +11,7 @@ public sealed class AlertSettingsSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Fact]
-    public void Takes_what_the_manual_shows_and_prints_none_of_its_secrets()
+    public void Loads_the_documented_examples_without_printing_their_secrets()
     {
         string[] pages = ["docs/guides/notification-channels.md", "docs/guides/alerts.md"];
         foreach (var (i, block) in pages.SelectMany(page => Page.Of(page).Blocks).Where(block => block.Language == "hocon").Index())
@@ -25,7 +25,7 @@ public sealed class AlertSettingsSpec : IDisposable
     }
 
     [Fact]
-    public void Names_all_that_is_wrong_and_no_secret()
+    public void Reports_every_invalid_setting_without_revealing_secrets()
     {
         var problems = loading.WithFile("a.conf", """
             dcron.alerts {
@@ -93,7 +93,7 @@ public sealed class AlertSettingsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Takes_the_options_of_Dkron_for_its_webhooks()
+    public async Task Accepts_the_Dkron_webhook_command_line_options()
     {
         string[] args =
         [

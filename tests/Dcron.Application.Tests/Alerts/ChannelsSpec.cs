@@ -26,7 +26,7 @@ public sealed class ChannelsSpec : IDisposable
     public void Dispose() => receiver.Dispose();
 
     [Fact]
-    public async Task A_webhook_gets_JSON_that_is_signed_with_its_time()
+    public async Task A_webhook_receives_JSON_signed_together_with_its_timestamp()
     {
         await PostAsync("type = webhook, secret = hush, headers = [\"Authorization: Bearer x\"]");
 
@@ -40,7 +40,7 @@ public sealed class ChannelsSpec : IDisposable
     [Theory]
     [InlineData(100, true)]
     [InlineData(20, false)]
-    public void A_message_has_the_description_and_the_whole_runbook_link_or_none(int maxFact, bool hasRunbook)
+    public void A_message_includes_the_description_and_never_truncates_the_runbook_link(int maxFact, bool hasRunbook)
     {
         var alert = Failed with { Description = "Loads orders", Runbook = "https://wiki.example.org/load" };
 
@@ -65,7 +65,7 @@ public sealed class ChannelsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Slack_gets_a_text_in_which_the_output_mentions_nobody()
+    public async Task Slack_messages_escape_mentions_in_job_output()
     {
         await PostAsync("type = slack");
 
@@ -75,7 +75,7 @@ public sealed class ChannelsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Teams_gets_a_card_that_is_small_enough_however_many_fail()
+    public async Task A_Teams_card_stays_within_the_size_limit_for_many_alerts()
     {
         await PostAsync("type = teams", [.. Enumerable.Range(0, 1000).Select(i => Failed with { Cause = $"code {i}", Output = new string('x', 1500) })]);
 
@@ -86,7 +86,7 @@ public sealed class ChannelsSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_template_gets_values_that_fit_its_type_of_content()
+    public async Task Template_values_are_escaped_for_the_content_type()
     {
         await PostAsync("""type = http, method = PUT, body = "[\"{{ .Action }} {{ .Output }}\"]" """);
         Assert.Equal("trigger " + Output, $"{JsonNode.Parse(Body)![0]}");
@@ -102,7 +102,7 @@ public sealed class ChannelsSpec : IDisposable
     [InlineData(404, DeliveryState.Failed)]
     [InlineData(429, DeliveryState.Sending)]
     [InlineData(503, DeliveryState.Sending)]
-    public async Task The_answer_says_whether_another_try_is_worth_it(int status, DeliveryState state)
+    public async Task The_HTTP_status_determines_whether_delivery_is_retried(int status, DeliveryState state)
     {
         receiver.Answers.Enqueue(status);
 
@@ -110,7 +110,7 @@ public sealed class ChannelsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Mail_arrives_by_STARTTLS_and_password_or_the_receipt_says_why_not()
+    public async Task Sends_mail_with_STARTTLS_and_a_password_or_reports_the_failure()
     {
         await using var server = new MailServer();
         (string Settings, DeliveryState State, string Says)[] rows =

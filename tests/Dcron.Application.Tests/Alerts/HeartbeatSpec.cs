@@ -12,7 +12,7 @@ public sealed class HeartbeatSpec
     private static readonly Outage None = new(null, null, null);
 
     [Fact]
-    public async Task Is_sent_only_while_due_work_can_start()
+    public async Task The_heartbeat_is_sent_only_while_due_work_can_start()
     {
         using var server = new ScriptedServer().Http(_ => ("200 OK", ""));
         using var loading = new Loading().Config("single.conf").Set($"dcron.alerts.heartbeat.url=http://127.0.0.1:{server.Port}/");

@@ -24,7 +24,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [Theory]
     [InlineData("channel_is_archived", "rejected with HTTP 410 channel_is_archived")]
     [InlineData("hush_hush", "rejected with HTTP 410; check")]
-    public async Task Slacks_error_code_is_shown_but_no_echo(string body, string detail)
+    public async Task Shows_the_Slack_error_code_but_not_an_echoed_secret(string body, string detail)
     {
         server.Http(_ => ("410 Gone", body));
 
@@ -58,7 +58,7 @@ public sealed class HttpDeliverySpec : IDisposable
     }
 
     [Fact]
-    public async Task The_section_with_most_downstream_jobs_is_kept_and_times_are_in_the_channels_zone()
+    public async Task Truncation_keeps_the_highest_impact_alert_and_times_use_the_channel_zone()
     {
         server.Http(_ => ("200 OK", ""));
 

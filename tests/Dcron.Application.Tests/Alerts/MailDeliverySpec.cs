@@ -51,7 +51,7 @@ public sealed class MailDeliverySpec : IDisposable
     [InlineData(".", 599, "accepted by the mail server")]
     [InlineData(".", 600, "did not confirm the message within 10 minutes")]
     [InlineData("RCPT", 30, "did not accept the message within 30 s")]
-    public async Task Only_the_confirmation_may_take_ten_minutes(string command, int seconds, string detail)
+    public async Task Only_the_final_SMTP_confirmation_has_a_ten_minute_timeout(string command, int seconds, string detail)
     {
         TestChannel? current = null;
         smtp.Smtp(line =>
@@ -70,7 +70,7 @@ public sealed class MailDeliverySpec : IDisposable
     [InlineData("", "localhost.localdomain", "fe80::1%2", "[IPv6:fe80::1]")]
     [InlineData("", "vm.example.org", "10.0.0.1", "vm.example.org")]
     [InlineData("10.0.0.2", "vm.example.org", "10.0.0.1", "[10.0.0.2]")]
-    public void The_greeting_has_a_full_name_or_an_address_literal(string configured, string host, string local, string expected) =>
+    public void EHLO_uses_a_fully_qualified_name_or_an_address_literal(string configured, string host, string local, string expected) =>
         Assert.Equal(expected, MailSender.HeloName(configured, host, IPAddress.Parse(local)));
 
     [Fact]

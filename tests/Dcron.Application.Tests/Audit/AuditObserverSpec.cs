@@ -8,7 +8,7 @@ namespace Dcron.Application.Tests.Audit;
 public sealed class AuditObserverSpec
 {
     [Fact]
-    public async Task Lets_a_cluster_be_mended_and_nothing_else_while_the_audit_is_out_of_reach()
+    public async Task Allows_only_recovery_actions_while_the_audit_log_is_unavailable()
     {
         var (client, audit) = (new FakeClient(), new FakeAudit { IsDown = true });
         using var access = new CallerContext(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));

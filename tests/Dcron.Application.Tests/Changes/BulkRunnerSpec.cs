@@ -7,7 +7,7 @@ public sealed class BulkRunnerSpec
     [Theory]
     [InlineData(1)]
     [InlineData(256)]
-    public async Task Takes_steps_in_order_and_no_more_at_a_time_than_asked(int atATime)
+    public async Task Starts_steps_in_order_within_the_concurrency_limit(int atATime)
     {
         var (answer, begun) = (new TaskCompletionSource(), new List<int>());
 
@@ -26,7 +26,7 @@ public sealed class BulkRunnerSpec
     [Theory]
     [InlineData(100, 384)]
     [InlineData(1 << 20, 32)]
-    public async Task Sends_a_wave_at_once_and_reads_no_further_than_the_second(int bytes, int wave)
+    public async Task Sends_full_batches_and_buffers_at_most_one_batch_ahead(int bytes, int wave)
     {
         var (waves, answer, sent) = (new BulkRunner(), new TaskCompletionSource(), 0);
         for (var read = 1; read < 2 * wave; read++)

@@ -39,7 +39,7 @@ public sealed class ChangeLogSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_silent_store_delays_one_request_and_hides_no_change()
+    public async Task An_unresponsive_store_delays_only_one_request_and_loses_no_change()
     {
         await AddAsync("old");
         store.Held = release.Task;
@@ -57,7 +57,7 @@ public sealed class ChangeLogSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_write_is_repeated()
+    public async Task A_failed_write_is_retried()
     {
         store.Fails = true;
         var added = AddAsync("a");
@@ -83,7 +83,7 @@ public sealed class ChangeLogSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_scheduler_of_an_earlier_release_is_sent_nothing_and_delays_nothing()
+    public async Task Skips_recording_without_delay_when_the_scheduler_runs_an_earlier_release()
     {
         await AddAsync("old");
         store.IsSupported = false;

@@ -14,7 +14,7 @@ public sealed class ExecutionCauseSpec
     [InlineData("left", "`left` failed: no rates")]
     [InlineData("right", "`right` timed out: too slow")]
     [InlineData("join", "`left` failed: no rates")]
-    public async Task Any_step_of_a_broken_diamond_shows_all_steps_and_repairs_both_branches(string job, string title)
+    public async Task Every_step_of_a_failed_diamond_workflow_offers_to_rerun_both_branches(string job, string title)
     {
         Break();
 
@@ -26,7 +26,7 @@ public sealed class ExecutionCauseSpec
     }
 
     [Fact]
-    public async Task A_repaired_branch_names_its_rerun_and_offers_the_branch_that_is_still_broken()
+    public async Task A_repaired_branch_shows_its_rerun_and_offers_the_other_failed_branch()
     {
         Break().Ended("left", Succeeded, suffix: "r");
 
@@ -37,7 +37,7 @@ public sealed class ExecutionCauseSpec
     }
 
     [Fact]
-    public async Task A_manual_run_has_its_own_states_and_its_rerun_is_not_counted_as_a_scheduled_run()
+    public async Task A_manual_run_is_tracked_separately_from_scheduled_runs()
     {
         var manual = PastNight.Id("top", 5) with { Suffix = "m1" };
         night.Finished(manual, Failed, Trigger.Manual);
@@ -53,7 +53,7 @@ public sealed class ExecutionCauseSpec
     }
 
     [Fact]
-    public async Task A_skip_without_an_execution_has_a_cause_and_a_time_that_was_not_due_has_none()
+    public async Task Finds_a_cause_for_a_skipped_due_time_but_not_for_other_times()
     {
         night.Skipped("top", "no eligible node: none is up");
 

@@ -14,7 +14,7 @@ public sealed class NightReaderSpec
     private readonly PastNight night = PastNight.New();
 
     [Fact]
-    public async Task Counts_every_due_time_once_and_tells_what_was_meant_from_what_was_not()
+    public async Task Counts_each_due_time_once_and_separates_intended_skips_from_problems()
     {
         night.Job("good", "0 0,8 * * *").Ended("good", Succeeded, hour: 0).Ended("good", Failed, hour: 8)
             .Job("slow").Ended("slow", TimedOut, "working", reason: "it took 1h")
@@ -40,7 +40,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task Tells_problems_that_have_recovered_from_current_ones()
+    public async Task Distinguishes_recovered_problems_from_current_ones()
     {
         night.Job("a", "0 1,2 * * *").Ended("a", Failed, "boom", hour: 1).Ended("a", Succeeded, hour: 2);
         Assert.Equal("1 problem, since recovered", (await night.ReadAsync()).Verdict);
@@ -53,7 +53,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task Does_not_blame_one_run_for_the_skips_behind_another()
+    public async Task Does_not_attribute_overlap_skips_from_different_runs_to_one_run()
     {
         night.Job("a", "0 1-4 * * *").Ended("a", Succeeded, hour: 1).Ended("a", Succeeded, hour: 3);
         foreach (var hour in new[] { 2, 4 }) night.Ended("a", Skipped, hour: hour, reason: StoredReason.Overlap(PastNight.Id("a", hour - 1)));
@@ -62,7 +62,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task Says_why_the_history_does_not_cover_the_period()
+    public async Task Explains_why_the_history_does_not_cover_the_period()
     {
         night.Job("a").TrimmedThrough = PastNight.Midnight.AddHours(4);
 
@@ -87,7 +87,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task Jobs_that_fail_for_one_reason_are_one_group_and_an_exit_code_is_no_reason()
+    public async Task Groups_failures_by_error_message_but_not_by_exit_code()
     {
         for (var i = 100; i < 400; i++) night.Job($"j{i}").Ended($"j{i}", Failed, $"db1 refused after {i} ms");
         night.Job("other").Ended("other", Failed, "db2 refused after 1 ms").Job("x").Ended("x", Failed).Job("y").Ended("y", Failed);
@@ -98,7 +98,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task The_cause_is_what_is_still_broken_whoever_owns_it()
+    public async Task The_root_cause_is_the_still_failing_upstream_job_of_any_owner()
     {
         night.Job("a").Job("b").Job("join", "after a b", team: "sales").Job("end", "after join", team: "sales")
             .Ended("a", Failed, "no a").Ended("b", Failed, "no b").Broken("join", by: "a").Broken("end", by: "a");
@@ -112,7 +112,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task Of_many_jobs_only_those_are_asked_for_that_lack_a_success()
+    public async Task Queries_the_history_only_for_jobs_that_lack_a_success()
     {
         for (var i = 0; i < 250; i++)
         {
@@ -155,7 +155,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task A_letter_has_no_output_of_a_job_of_another_owner()
+    public async Task A_digest_omits_the_output_of_jobs_of_other_owners()
     {
         night.Job("a").Job("b", "after a", team: "sales").Ended("a", Failed, "salaries").Broken("b", by: "a");
         var reader = new NightReader(night.Client, null, TimeProvider.System) { Masks = true };
@@ -167,7 +167,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task What_a_job_wrote_stays_text_in_the_letter()
+    public async Task Job_output_is_escaped_in_the_digest()
     {
         var report = await night.Job("a").Ended("a", Failed, "\e[2J<img src=x>").ReadAsync();
 
@@ -177,7 +177,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task A_repair_runs_only_what_is_still_broken_and_is_the_same_run_for_two_who_ask()
+    public async Task A_repair_reruns_only_failed_jobs_and_is_idempotent()
     {
         night.Job("a").Job("b", "after a").Job("fine").Job("off", pause: new Pause(PastNight.All.Window.To, ""))
             .Ended("a", Failed).Broken("b", by: "a").Ended("fine", Succeeded).Ended("off", Failed);
@@ -197,7 +197,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public async Task Many_due_times_of_one_job_do_not_get_in_each_others_way()
+    public async Task Reruns_of_many_due_times_of_one_job_run_sequentially()
     {
         night.Job("alone", "0 * * * *").Skipped("alone", "no node")
             .Job("head", "0 * * * *", overlap: "replace").Skipped("head", "no node").Job("tail", "after head");
@@ -232,7 +232,7 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
-    public void A_search_offers_the_name_itself_first_and_a_label_last()
+    public void Search_ranks_an_exact_name_first_and_a_label_match_last()
     {
         night.Job("a", team: "load").Job("unload").Job("load-sales").Job("load").Job("other");
 

@@ -19,7 +19,7 @@ public sealed class RepairQueueSpec
     private string Started => string.Join(' ', night.Sent.Cast<JobCommand.Run>().Select(run => $"{run.Job}{run.InPlaceOf!.Value.Due.Hour}"));
 
     [Fact]
-    public async Task Each_due_time_starts_when_the_last_step_of_the_one_before_has_ended()
+    public async Task Each_rerun_starts_after_the_previous_workflow_run_has_finished()
     {
         var results = await RepairAsync("head", 3, 1, 2);
         Assert.Equal([(1, false), (2, true), (3, true)], results.Select(one => (one.Execution!.Value.Due.Hour, one.IsQueued)));
@@ -47,7 +47,7 @@ public sealed class RepairQueueSpec
     }
 
     [Fact]
-    public async Task A_due_time_that_somebody_has_rerun_in_the_meantime_is_dropped()
+    public async Task Drops_a_queued_due_time_that_was_rerun_in_the_meantime()
     {
         var results = await RepairAsync("head", 1, 2, 3);
         night.Finished(results[0].Execution!.Value, Failed).Finished(PastNight.Id("head", 2) with { Suffix = "m1" }, Failed);
@@ -57,7 +57,7 @@ public sealed class RepairQueueSpec
     }
 
     [Fact]
-    public async Task The_queue_outlasts_a_failover()
+    public async Task The_queue_survives_a_failover()
     {
         night.Finished((await RepairAsync("head", 1, 2))[0].Execution!.Value, Failed).IsUnavailable = true;
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => night.Queue.AdvanceAsync(default));
@@ -69,7 +69,7 @@ public sealed class RepairQueueSpec
     [Theory]
     [InlineData(true, "the job was paused or deleted")]
     [InlineData(false, "this node is stopping")]
-    public async Task A_pause_or_a_stopping_node_cancels_the_rest_and_logs_each(bool pause, string reason)
+    public async Task A_pause_or_shutdown_cancels_and_logs_every_queued_rerun(bool pause, string reason)
     {
         await RepairAsync("head", 1, 2, 3);
 
@@ -81,7 +81,7 @@ public sealed class RepairQueueSpec
     }
 
     [Fact]
-    public async Task No_team_can_fill_the_queue()
+    public async Task One_owner_can_fill_at_most_half_of_the_queue()
     {
         var first = PastNight.Id("head", 1);
         var places = Enumerable.Range(0, RepairQueue.MaxQueued + 2).Select(i => first with { Due = first.Due.AddSeconds(i) });

@@ -11,7 +11,7 @@ public sealed class AbsenceSpec
     private static readonly NodeLife B = new("b", Story.At(-10), DateTimeOffset.MaxValue);
 
     [Fact]
-    public void Counts_from_the_death_of_the_node_that_scheduled_until_the_next_term()
+    public void Counts_from_the_crash_of_the_active_scheduler_until_the_next_term()
     {
         var absence = Of([new("a", Story.At(-10), Story.At(10)), new("a", Story.At(12), DateTimeOffset.MaxValue), B], [], new TermBegan(Story.At(13), 2, "b"));
 
@@ -19,7 +19,7 @@ public sealed class AbsenceSpec
     }
 
     [Fact]
-    public void Tells_apart_the_time_in_which_nobody_could()
+    public void Separates_the_time_when_no_scheduler_node_was_running()
     {
         var absence = Of([new("a", Story.At(-10), Story.At(10)), new("b", Story.At(-10), Story.At(10)), new("b", Story.At(18), DateTimeOffset.MaxValue)], [], new TermBegan(Story.At(20), 2, "b"));
 
@@ -27,7 +27,7 @@ public sealed class AbsenceSpec
     }
 
     [Fact]
-    public void Counts_a_stopped_node_as_away_for_as_long_as_it_is()
+    public void Counts_a_frozen_scheduler_as_absent_until_it_resumes()
     {
         var a = new NodeLife("a", Story.At(-10), DateTimeOffset.MaxValue);
 
