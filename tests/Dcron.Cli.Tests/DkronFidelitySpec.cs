@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>Jobs in the form in which Dkron 4.0.9 lists them, copied by <c>dcron migrate dkron</c> and read back by a Dkron client.</summary>
+/// <summary>Migrates jobs as Dkron 4.0.9 lists them with <c>dcron migrate dkron</c>, and reads them back through the Dkron API.</summary>
 public sealed partial class DkronFidelitySpec
 {
     private const string Listed = """
@@ -26,7 +26,7 @@ public sealed partial class DkronFidelitySpec
         Assert.Equal((0, "5 of 5 jobs copied\n"), (run.ExitCode, run.Out));
         foreach (var (before, after) in JsonElement.Parse(Listed).EnumerateArray().Zip(copied.EnumerateArray()))
         {
-            // The next time is counted anew.
+            // The next due time is recalculated.
             foreach (var field in before.EnumerateObject().Where(field => field.Name != "next"))
                 Assert.Equal($"{field.Name} {Coarse().Replace(field.Value.GetRawText(), "")}", $"{field.Name} {after.GetProperty(field.Name).GetRawText()}");
         }
@@ -49,7 +49,7 @@ public sealed partial class DkronFidelitySpec
             Assert.EndsWith(jobs, Assert.Single(run.ErrorLines, line => line.Contains(about, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
-    // Dkron's clock has two digits more than there is room for.
+    // Dkron timestamps have nine fractional digits, but .NET keeps only seven.
     [GeneratedRegex(@"(?<=\.\d{7})\d{2}(?=Z)", RegexOptions.None, 1000)]
     private static partial Regex Coarse();
 }

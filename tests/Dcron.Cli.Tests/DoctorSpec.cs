@@ -1,6 +1,6 @@
 namespace Dcron.Cli.Tests;
 
-/// <summary>What the command adds to the server's findings. FindingsApiSpec has the findings themselves.</summary>
+/// <summary>Covers the checks that <c>dcron doctor</c> adds to the server's findings, which FindingsApiSpec covers.</summary>
 public sealed class DoctorSpec
 {
     private const string Versions = """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";

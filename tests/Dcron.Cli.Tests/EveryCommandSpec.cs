@@ -5,7 +5,7 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>Walks all commands there are.</summary>
+/// <summary>Checks that apply to every CLI command.</summary>
 public sealed class EveryCommandSpec
 {
     private static readonly RootCommand Root = Dcron.Cli.CommandLine.Build(new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System));
@@ -30,7 +30,7 @@ public sealed class EveryCommandSpec
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         var example = run.Out.Split("Example:\n")[1].Trim();
-        // An older spelling teaches the current one.
+        // The example of a legacy alias uses the current command name.
         Assert.Contains(path.Replace("job why", "why", StringComparison.Ordinal)[5..], example, StringComparison.Ordinal);
         var words = ShellWords.Split(example[example.IndexOf("dcron", StringComparison.Ordinal)..], out _);
         Assert.Empty(Root.Parse([.. words[1..]]).Errors);

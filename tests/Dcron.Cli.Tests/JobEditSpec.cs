@@ -70,7 +70,7 @@ public sealed class JobEditSpec
         Directory.Delete(Path.GetDirectoryName(run.ErrorLines[1].Split(" -f ")[1])!, recursive: true);
     }
 
-    // The sed of macOS needs the suffix. WindowsSpec has an editor for Windows.
+    // sed on macOS requires the backup suffix. WindowsSpec covers editing on Windows.
     private static string Replacing(string old, string replacement)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs sed");

@@ -1,6 +1,6 @@
 namespace Dcron.Cli.Tests;
 
-/// <summary>The commands about nodes: what they hold, whether they work, and whether they belong to the cluster.</summary>
+/// <summary>Commands that inspect nodes, drain them and change cluster membership.</summary>
 public sealed class MembersCommandsSpec
 {
     private const string Empty = """{"node":"n1","change":"created","running":0,"queued":0,"armed":0,"empty":true}""";
