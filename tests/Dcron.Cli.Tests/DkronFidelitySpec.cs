@@ -15,7 +15,7 @@ public sealed partial class DkronFidelitySpec
         """;
 
     [Fact]
-    public async Task Every_field_of_every_job_reads_back_as_Dkron_gave_it()
+    public async Task Every_field_of_a_migrated_job_reads_back_unchanged()
     {
         await using var dcron = await ApiHost.StartAsync();
         await using var dkron = await FakeServer.StartAsync(_ => (200, Listed));
@@ -33,7 +33,7 @@ public sealed partial class DkronFidelitySpec
     }
 
     [Fact]
-    public async Task Reports_once_what_differs_with_the_jobs_that_it_is_about()
+    public async Task Reports_each_behaviour_difference_once_with_the_affected_jobs()
     {
         await using var dcron = await ApiHost.StartAsync();
         await using var dkron = await FakeServer.StartAsync(_ => (200, Listed));

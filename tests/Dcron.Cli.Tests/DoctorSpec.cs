@@ -6,7 +6,7 @@ public sealed class DoctorSpec
     private const string Versions = """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";
 
     [Fact]
-    public async Task Shows_a_finding_of_a_later_release_and_warns_of_the_difference()
+    public async Task Shows_an_unknown_finding_and_warns_of_the_version_mismatch()
     {
         const string Unknown = """{"check":"moon","code":"full","severity":"dire","subject":"job/j","cause":"it howls","remedy":"Wait."}""";
 
@@ -20,7 +20,7 @@ public sealed class DoctorSpec
     [InlineData(404, "versions +warning +this node runs an earlier release")]
     [InlineData(404, "nodes +fail +no node has the executor role.*\nrestore +fail +Jobs may be missing")]
     [InlineData(503, "nodes +fail +No scheduler")]
-    public async Task Shows_the_readiness_checks_of_a_node_that_has_no_findings(int status, string row)
+    public async Task Falls_back_to_readiness_checks_when_findings_are_unavailable(int status, string row)
     {
         var run = await RunAsync((status, """{"detail":"No scheduler."}"""));
 
@@ -30,7 +30,7 @@ public sealed class DoctorSpec
     }
 
     [Fact]
-    public async Task Looks_no_further_when_nobody_answers()
+    public async Task Fails_the_endpoint_check_when_the_server_is_unreachable()
     {
         var run = await CliRun.OfAsync(["doctor", "-o", "json", "--endpoint", "http://127.0.0.1:1"]);
 

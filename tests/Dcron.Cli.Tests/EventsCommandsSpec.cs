@@ -12,7 +12,7 @@ public sealed class EventsCommandsSpec
         + "event: attempt-finished\nid: g-2\ndata: {\"type\":\"attempt-finished\",\"at\":\"2026-11-24T07:00:01Z\",\"job\":\"a\",\"executionId\":\"a.20261124T070000Z\",\"node\":\"n1\",\"attempt\":2,\"outcome\":\"Failed\"}\n\n";
 
     [Fact]
-    public async Task Prints_what_happens()
+    public async Task Tail_requests_filtered_events_and_prints_them()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Stream));
 
@@ -24,7 +24,7 @@ public sealed class EventsCommandsSpec
     }
 
     [Fact]
-    public async Task Prints_each_event_as_one_line_for_programs()
+    public async Task Json_output_prints_one_event_per_line()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Stream));
 
@@ -34,7 +34,7 @@ public sealed class EventsCommandsSpec
     }
 
     [Fact]
-    public async Task Says_why_it_is_refused()
+    public async Task Prints_the_errors_of_a_rejected_query()
     {
         await using var server = await FakeServer.StartAsync(_ => (400, """{"title":"The query is not acceptable","errors":{"type":["must be types of events"]}}"""));
 
@@ -44,7 +44,7 @@ public sealed class EventsCommandsSpec
     }
 
     [Fact]
-    public async Task Says_that_the_server_cannot_be_reached()
+    public async Task Exits_with_3_when_the_server_is_unreachable()
     {
         var run = await CliRun.OfAsync(["events", "tail", "--endpoint", "http://127.0.0.1:1"]);
         Assert.Equal(3, run.ExitCode);
@@ -66,5 +66,5 @@ public sealed class EventsCommandsSpec
         "2026-11-24T07:00:00Z  ALARM: the scheduler on node n2 (term 4) is not responding; at least 12 due times have passed")]
     [InlineData("""{"type":"missed"}""", "(some events were missed)")]
     [InlineData("""{"type":"new","x":1}""", """{"type":"new","x":1}""")]
-    public void Says_each_in_words(string told, string line) => Assert.Equal(line, EventsCommands.Line(JsonElement.Parse(told)));
+    public void Formats_each_event_type_as_a_readable_line(string told, string line) => Assert.Equal(line, EventsCommands.Line(JsonElement.Parse(told)));
 }

@@ -13,7 +13,7 @@ public sealed class EveryCommandSpec
     public static TheoryData<string> Verbs => [.. All(Root, "dcron").Where(each => each.Command is Verb).Select(each => each.Path)];
 
     [Fact]
-    public void Says_what_it_is_as_do_its_options_and_arguments()
+    public void Every_command_option_and_argument_has_a_description()
     {
         foreach (var (path, command) in All(Root, "dcron"))
         {
@@ -24,7 +24,7 @@ public sealed class EveryCommandSpec
 
     [Theory]
     [MemberData(nameof(Verbs))]
-    public async Task Helps_with_an_example_of_itself_that_is_a_good_call(string path)
+    public async Task Help_of_each_command_shows_a_valid_example(string path)
     {
         var run = await CliRun.OfAsync([.. path.Split(' ')[1..], "--help"]);
 
@@ -63,7 +63,7 @@ public sealed class EveryCommandSpec
     [InlineData("job why a", "why a")]
     [InlineData("silence list", "alert silence list")]
     [InlineData("channel test a", "alert channel test a")]
-    public void A_released_spelling_takes_the_same_options_as_the_current_one(string released, string current)
+    public void A_legacy_alias_accepts_the_same_options_as_the_current_command(string released, string current)
     {
         var (before, now) = (Root.Parse(released), Root.Parse(current));
 

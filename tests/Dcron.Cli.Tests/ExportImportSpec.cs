@@ -11,7 +11,7 @@ public sealed class ExportImportSpec
         """;
 
     [Fact]
-    public async Task Names_the_encoding_that_a_file_should_have()
+    public async Task Import_rejects_a_file_that_is_not_UTF_8()
     {
         var file = Path.GetTempFileName();
         try
@@ -30,7 +30,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Exports_what_can_be_imported()
+    public async Task Exports_jobs_as_json_lines_or_yaml()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Lines));
 
@@ -46,7 +46,7 @@ public sealed class ExportImportSpec
     [InlineData(Lines, Lines, "application/x-ndjson")]
     [InlineData("\n[{\"name\":\"a\"}]", "\n[{\"name\":\"a\"}]", "application/json")]
     [InlineData("- name: a\n- name: b\n", "{\"name\":\"a\"}\n{\"name\":\"b\"}\n", "application/x-ndjson")]
-    public async Task Imports_json_as_it_is_and_yaml_as_json(string text, string body, string type)
+    public async Task Import_sends_json_unchanged_and_converts_yaml_to_json(string text, string body, string type)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Applied));
 
@@ -59,7 +59,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Lists_what_a_dry_run_would_change()
+    public async Task A_dry_run_of_import_lists_the_changes()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Applied));
 
@@ -70,7 +70,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Says_on_standard_error_what_an_export_leaves_out()
+    public async Task Export_notes_omitted_state_on_standard_error()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Lines));
         server.Notes = ["1 job is paused, which this export does not say.", "Taken out of work, which is not in this export: n2."];
@@ -82,7 +82,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Says_on_standard_error_what_is_odd_about_an_imported_job()
+    public async Task Import_prints_job_warnings_on_standard_error()
     {
         const string created = "\"result\":\"created\"";
         const string odd = created + ",\"warnings\":[\"no node has the tag dc=mars\"]";
@@ -95,7 +95,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Pauses_what_it_imports_where_it_is_told_to()
+    public async Task Import_sends_the_paused_option()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Applied));
 
@@ -105,7 +105,7 @@ public sealed class ExportImportSpec
     }
 
     [Fact]
-    public async Task Ends_with_1_and_every_reason_when_some_are_refused()
+    public async Task Import_exits_with_1_and_lists_the_problems_of_rejected_jobs()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"summary":{"created":1,"changed":0,"unchanged":0,"deleted":0,"refused":2},"items":[{"item":1,"job":"a","result":"created"},{"item":2,"job":"b","result":"refused","problems":["schedule: is missing","work: is missing"]},{"item":3,"job":null,"result":"refused","problems":["is a number"]}]}"""));
 
@@ -122,7 +122,7 @@ public sealed class ExportImportSpec
     [InlineData("import - --owner x --prune", "Use --yes to confirm")]
     [InlineData("import /no/such/file", "does not exist")]
     [InlineData("import -", "contains no job document")]
-    public async Task Sends_nothing_when_the_call_is_wrong(string call, string why)
+    public async Task Import_sends_nothing_after_a_usage_error(string call, string why)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Applied));
 

@@ -5,7 +5,7 @@ namespace Dcron.Cli.Tests;
 public sealed class GridSpec
 {
     [Fact]
-    public void Folds_the_last_column_between_words_on_a_terminal()
+    public void Wraps_the_last_column_between_words_on_a_terminal()
     {
         Assert.Equal(
             """
@@ -33,7 +33,7 @@ public sealed class GridSpec
     [Theory]
     [InlineData(true, "Interface  Resource\napi        job/a\n")]
     [InlineData(false, "DOOR  THING\napi   job/a\n")]
-    public void Keeps_the_released_headings_for_scripts_only(bool isTerminal, string expected)
+    public void Keeps_the_legacy_headings_only_in_piped_output(bool isTerminal, string expected)
     {
         var output = CliRun.Writer();
         var grid = new Grid("Door", "Thing");
@@ -47,7 +47,7 @@ public sealed class GridSpec
     [Theory]
     [InlineData(true, "node    n1\ndowned  n2\n")]
     [InlineData(false, "node       n1\ntaken out  n2\n")]
-    public void A_detail_view_keeps_the_released_labels_for_scripts_only(bool isTerminal, string expected)
+    public void A_detail_view_keeps_the_legacy_labels_only_in_piped_output(bool isTerminal, string expected)
     {
         var output = CliRun.Writer();
         var facts = new Facts();
@@ -60,7 +60,7 @@ public sealed class GridSpec
     }
 
     [Fact]
-    public void Colours_words_that_say_how_something_is()
+    public void Colours_status_words()
     {
         var output = CliRun.Writer();
         var grid = new Grid("Name", "Status");

@@ -67,7 +67,7 @@ public sealed class HabitsSpec
     }
 
     [Fact]
-    public async Task Version_lists_each_release_in_the_cluster_and_works_without_one()
+    public async Task Version_lists_the_server_versions_and_works_without_a_server()
     {
         var client = typeof(Dcron.Cli.CommandLine).Assembly.GetName().Version!.ToString(3);
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[{"version":"0.2.0"},{"version":"0.1.0"},{"version":"0.2.0"}]}"""));

@@ -30,7 +30,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Says_which_nodes_may_still_start_what_was_replaced()
+    public async Task Apply_names_the_nodes_that_did_not_confirm_the_change()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"name":"a","change":"updated","unreached":["n2"]}"""));
 
@@ -40,7 +40,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_as_one_array_for_programs()
+    public async Task Json_output_merges_all_pages_into_one_array()
     {
         await using var server = await FakeServer.StartAsync(request => (200, request.Contains("cursor")
             ? """{"items":[{"name":"b"}],"next":null}"""
@@ -52,7 +52,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Shows_a_job_for_people_for_programs_and_for_editing()
+    public async Task Shows_a_job_as_text_as_json_and_as_an_editable_document()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
 
@@ -81,7 +81,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Applies_what_is_accepted_and_lists_what_is_refused()
+    public async Task Applies_valid_jobs_and_lists_the_rejected_ones()
     {
         await using var server = await FakeServer.StartAsync(request =>
             request == "PUT /api/jobs/a" ? (422, """{"title":"No","errors":{"schedule":["is missing"],"work":["is missing"]}}""") : (201, """{"change":"created"}"""));
@@ -103,7 +103,7 @@ public sealed class JobCommandsSpec
     [InlineData("text", "not a job document; expected an object")]
     [InlineData("name: a\n---\nname: a", "job 'a' is already defined in standard input, document 1")]
     [InlineData("name: a\n---\nname: B", "document 2: \"B\" is not a valid job name")]
-    public async Task Sends_nothing_unless_every_document_has_a_name_of_its_own(string text, string line)
+    public async Task Apply_sends_nothing_unless_every_document_has_a_valid_unique_name(string text, string line)
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
 
@@ -119,7 +119,7 @@ public sealed class JobCommandsSpec
     [InlineData("pause", "POST /api/jobs/backup/pause", "", "paused backup")]
     [InlineData("pause --reason dis\"k", "POST /api/jobs/backup/pause", """{"reason":"dis\"k"}""", "paused backup")]
     [InlineData("resume", "POST /api/jobs/backup/resume", "", "resumed backup")]
-    public async Task Gives_an_order_by_one_request(string verb, string request, string body, string said)
+    public async Task Delete_pause_and_resume_each_send_one_request(string verb, string request, string body, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"executionId":"backup.20261124T070000Z.m1","unreached":["n2","n3"]}"""));
 
@@ -131,7 +131,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_the_jobs_that_are_asked_for()
+    public async Task List_sends_its_filters_and_sort_order_as_query_parameters()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"total":0,"items":[],"next":null}"""));
 
@@ -141,7 +141,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_the_next_due_times_with_their_starts_and_marks_what_a_calendar_excludes()
+    public async Task Next_lists_due_times_with_jittered_starts_and_calendar_exclusions()
     {
         await using var server = await FakeServer.StartAsync(request => (200, request.Contains("/next") ? """
             {"items":[{"due":"2027-01-01T02:05:00Z","startAt":"2027-01-01T02:05:00Z","excluded":null},{"due":"2027-01-02T02:05:00Z","startAt":"2027-01-02T02:05:07Z","excluded":null},
@@ -156,7 +156,7 @@ public sealed class JobCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_the_history_of_what_has_begun_with_a_line_for_each_attempt()
+    public async Task History_lists_one_line_per_attempt_and_omits_armed_executions()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """

@@ -22,7 +22,7 @@ public sealed class JobCreateSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Creates_a_dependent_job_whose_single_word_is_a_shell_command()
+    public async Task Creates_a_dependent_job_and_treats_a_single_argument_as_a_shell_command()
     {
         await RunAsync("--timeout 20s job create a --schedule @daily -- true");
 
@@ -177,7 +177,7 @@ public sealed class JobCreateSpec : ApiSpec
     [Theory]
     [InlineData("job apply -f -")]
     [InlineData("job apply -f - --dry-run")]
-    public async Task Apply_marks_its_warnings(string call)
+    public async Task Apply_prefixes_each_warning_with_Warning(string call)
     {
         var run = await RunAsync(call, "name: b\nafter: {jobs: [a]}\nwork: {kind: noop}");
 

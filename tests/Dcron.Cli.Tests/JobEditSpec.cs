@@ -5,7 +5,7 @@ public sealed class JobEditSpec
     private const string Job = """{"name":"backup","schedule":"@daily","work":{"kind":"noop"},"revision":3,"state":"active"}""";
 
     [Fact]
-    public async Task Applies_what_the_editor_leaves_if_the_job_is_still_the_same()
+    public async Task Saves_the_edited_job_with_an_If_Match_header()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
         server.Tag = "\"r3\"";
@@ -20,7 +20,7 @@ public sealed class JobEditSpec
     [Theory]
     [InlineData("true", "type >nul")]
     [InlineData("cp /dev/null", "type nul >")]
-    public async Task Changes_nothing_when_the_text_is_left_or_emptied(string onUnix, string onWindows)
+    public async Task Changes_nothing_when_the_file_is_unchanged_or_emptied(string onUnix, string onWindows)
     {
         var editor = OperatingSystem.IsWindows() ? onWindows : onUnix;
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
@@ -32,7 +32,7 @@ public sealed class JobEditSpec
     }
 
     [Fact]
-    public async Task Keeps_the_text_when_it_is_refused()
+    public async Task Keeps_the_edited_file_when_the_server_rejects_it()
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Job) : (412, """{"detail":"The job was changed."}"""));
 
@@ -45,7 +45,7 @@ public sealed class JobEditSpec
     }
 
     [Fact]
-    public async Task Opens_again_for_a_person_who_wants_to_mend_it()
+    public async Task Offers_to_reopen_the_editor_after_a_validation_error()
     {
         var puts = 0;
         await using var server = await FakeServer.StartAsync(request =>
@@ -59,7 +59,7 @@ public sealed class JobEditSpec
     }
 
     [Fact]
-    public async Task Refuses_another_name()
+    public async Task Refuses_to_rename_the_job()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
 

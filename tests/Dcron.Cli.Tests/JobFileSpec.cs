@@ -37,7 +37,7 @@ public sealed class JobFileSpec
     [InlineData("v: |\n  one\n  two\n", "\"one\\ntwo\\n\"")]
     [InlineData("a: &x {b: 1}\nv: *x", """{"b":1}""")]
     [InlineData("v: &x y", "\"y\"")]
-    public void Reads_yaml_as_yaml_1_2_has_it(string yaml, string json) =>
+    public void Parses_values_according_to_YAML_1_2(string yaml, string json) =>
         Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetProperty("v").GetRawText());
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class JobFileSpec
     [InlineData("a: &x [*x]", "alias")]
     [InlineData("a: 1\nb: \"\\U8001F600\"", "invalid YAML after this point")]
     [InlineData("a: 1\nb: 2\0\nc: 3", "line 2, column 5")]
-    public void Says_where_yaml_is_wrong(string yaml, string message) =>
+    public void Reports_the_position_or_cause_of_a_yaml_error(string yaml, string message) =>
         Assert.Contains(message, Refusal(yaml, "jobs.yaml"));
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class JobFileSpec
     [InlineData("{\"name\":\n\"a\"", "line 2")]
     [InlineData("""{"name":"a"} x""", "line 1")]
     [InlineData("// comment\n{}", "line 1")]
-    public void Says_where_json_is_wrong(string json, string message) => Assert.Contains(message, Refusal(json, "jobs.json"));
+    public void Reports_the_position_of_a_json_error(string json, string message) => Assert.Contains(message, Refusal(json, "jobs.json"));
 
     [Theory]
     [InlineData("")]
@@ -100,7 +100,7 @@ public sealed class JobFileSpec
     }
 
     [Fact]
-    public void Reads_any_number_of_jobs_without_taking_them_for_aliases()
+    public void A_large_file_without_aliases_does_not_hit_the_alias_expansion_limit()
     {
         var jobs = string.Concat(Enumerable.Range(0, 40_000).Select(i => $"- {{name: job-{i}, schedule: 0 3 * * *, labels: {{team: billing, site: a, kind: report}}, timezone: Europe/Berlin, work: {{kind: shell, command: echo {i}}}}}\n"));
 
@@ -110,10 +110,10 @@ public sealed class JobFileSpec
     [Theory]
     [InlineData("base: &b {retry: &r {attempts: 3}}\none: *b\ntwo: *r", """{"base":{"retry":{"attempts":3}},"one":{"retry":{"attempts":3}},"two":{"attempts":3}}""")]
     [InlineData("a: &x 1\nb: *x\nc: &x 2\nd: *x", """{"a":1,"b":1,"c":2,"d":2}""")]
-    public void Puts_what_an_alias_refers_to_in_its_place(string yaml, string json) => Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetRawText());
+    public void Expands_aliases(string yaml, string json) => Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetRawText());
 
     [Fact]
-    public void Refuses_aliases_that_expand_without_end()
+    public void Rejects_aliases_that_expand_beyond_the_size_limit()
     {
         var lines = Enumerable.Range(1, 20).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 
@@ -121,7 +121,7 @@ public sealed class JobFileSpec
     }
 
     [Fact]
-    public void Counts_the_keys_that_aliases_copy()
+    public void Keys_copied_by_aliases_count_towards_the_size_limit()
     {
         var lines = Enumerable.Range(1, 4).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 

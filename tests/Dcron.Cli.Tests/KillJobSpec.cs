@@ -3,7 +3,7 @@ namespace Dcron.Cli.Tests;
 public sealed class KillJobSpec
 {
     [Fact]
-    public async Task Kills_the_open_executions_of_a_job_on_every_page_and_ignores_those_that_ended()
+    public async Task Kills_open_executions_on_every_page_and_ignores_finished_ones()
     {
         await using var server = await FakeServer.StartAsync(request => request switch
         {

@@ -13,7 +13,7 @@ public sealed class LogsSpec
     [InlineData("logs a --since 150m", "05\n06\n")]
     [InlineData("logs a.20261124T040000Z", "04\n")]
     [InlineData("job history a --since 90m -o name", "a.20261124T070000Z\na.20261124T060000Z\n")]
-    public async Task Selects_the_executions_that_have_run(string call, string output)
+    public async Task Selects_past_executions_by_job_time_or_id(string call, string output)
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET /api/jobs/a/executions", StringComparison.Ordinal)
             ? (200, $$"""{"items":[{{Armed}},{{Skipped}},{{Ran("06")}},{{Ran("05")}},{{Ran("04")}}]}""")
@@ -71,7 +71,7 @@ public sealed class LogsSpec
     }
 
     [Fact]
-    public async Task Follows_a_running_attempt_from_its_last_lines()
+    public async Task Follows_a_running_attempt_starting_at_its_last_lines()
     {
         const string id = "a.20261124T060000Z";
         var state = "running";

@@ -6,7 +6,7 @@ public sealed class MembersCommandsSpec
     private const string Empty = """{"node":"n1","change":"created","running":0,"queued":0,"armed":0,"empty":true}""";
 
     [Fact]
-    public async Task Shows_a_node_with_what_it_holds()
+    public async Task Shows_a_node_with_its_attempts()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """
@@ -41,7 +41,7 @@ public sealed class MembersCommandsSpec
     [InlineData(3, 0, "3 running (limit 200 commands and 2000 requests)")]
     [InlineData(900, 897, "900 running (3 of 200 command slots and 897 of 2000 request slots)")]
     [InlineData(5, 897, "5 running (0 of 200 command slots and 5 of 2000 request slots)")]
-    public async Task Shows_both_pools_of_a_node_with_request_slots(int running, int requests, string load)
+    public async Task Shows_command_slots_and_request_slots_separately(int running, int requests, string load)
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             $$"""
@@ -53,7 +53,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Tells_which_nodes_were_taken_out_last_by_whom_and_why()
+    public async Task Status_shows_the_last_downed_nodes_with_the_deciding_node_and_reason()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """
@@ -71,7 +71,7 @@ public sealed class MembersCommandsSpec
     [InlineData("drain n1 --reason disk --by ada", "POST /api/nodes/n1/drain", """{"reason":"disk","by":"ada"}""", "drained n1; no attempts remain\n")]
     [InlineData("drain n1 --wait 10m", "POST /api/nodes/n1/drain?wait=10m", "", "drained n1; no attempts remain\n")]
     [InlineData("undrain n1", "POST /api/nodes/n1/undrain", "", "undrained n1\n")]
-    public async Task Takes_a_node_out_of_work_and_gives_it_back(string call, string request, string body, string said)
+    public async Task Drains_and_undrains_a_node(string call, string request, string body, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Empty));
 
@@ -82,7 +82,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Names_the_jobs_that_have_only_the_drained_node()
+    public async Task Drain_names_the_jobs_that_no_other_node_can_run()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Empty.Replace("}", ""","tiedJobs":["a","b","c","d","e","f"]}""", StringComparison.Ordinal)));
 
@@ -92,7 +92,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Ends_with_1_when_a_node_is_not_empty_in_time()
+    public async Task Drain_exits_with_1_when_attempts_remain_after_the_wait()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"node":"n1","running":2,"queued":0,"armed":0,"empty":false}"""));
 
@@ -107,7 +107,7 @@ public sealed class MembersCommandsSpec
         "n3 is marked as down. Unless its machine is dead, commands may still be running on it, and their jobs can now start elsewhere.\n")]
     [InlineData("down-unreachable --yes", "POST /api/cluster/down-unreachable", "", "marked as down: n3, n4\n")]
     [InlineData("handover", "POST /api/cluster/handover", "", "a is handing over, ending term 7. Run 'dcron cluster status' to see the new scheduler.\n")]
-    public async Task Changes_who_is_in_the_cluster_and_who_schedules(string call, string request, string body, string said)
+    public async Task Leave_down_and_handover_each_send_one_request(string call, string request, string body, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"nodes":["n3","n4"],"from":"a","term":7}"""));
 
@@ -118,7 +118,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Asks_a_person_and_needs_the_word_of_a_script_that_names_no_node()
+    public async Task Down_prompts_on_a_terminal_and_down_unreachable_requires_yes_in_scripts()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
@@ -142,7 +142,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Names_the_option_that_forces_what_the_server_refuses()
+    public async Task Rewrites_the_force_hint_of_the_server_as_a_command_line_option()
     {
         await using var server = await FakeServer.StartAsync(_ => (409, """{"detail":"It answers. To do it all the same, add ?force=true."}"""));
 
@@ -150,7 +150,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Shows_the_cluster_at_a_glance_with_what_is_odd()
+    public async Task Status_summarizes_the_cluster_and_its_anomalies()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """
@@ -179,7 +179,7 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_executions_of_all_jobs_by_what_is_asked_for()
+    public async Task Lists_executions_of_all_jobs_filtered_by_node_and_outcome()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """

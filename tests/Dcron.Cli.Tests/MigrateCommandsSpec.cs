@@ -19,7 +19,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     public ValueTask DisposeAsync() => dcron.DisposeAsync();
 
     [Fact]
-    public async Task Copies_parents_before_children_and_reports_what_differs()
+    public async Task Copies_parents_before_children_and_reports_behaviour_differences()
     {
         await using var dkron = await FakeServer.StartAsync(_ => (200, Jobs));
 
@@ -45,7 +45,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Copies_every_job_disabled_on_demand()
+    public async Task The_disabled_option_copies_every_job_as_disabled()
     {
         await using var dkron = await FakeServer.StartAsync(_ => (200, Jobs));
 
@@ -55,7 +55,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Copies_nothing_while_one_job_is_refused_unless_told_to_keep_going()
+    public async Task A_rejected_job_blocks_the_migration_unless_keep_going_is_set()
     {
         var jobs = Jobs.Replace("0 0 1 13 * 5", "0 0 1 13 * 9", StringComparison.Ordinal).Replace("\"parent_job\":\"parent\"", "\"parent_job\":\"\"", StringComparison.Ordinal).Replace("\"schedule\":\"\"", "\"schedule\":\"@daily\"", StringComparison.Ordinal);
         await using var dkron = await FakeServer.StartAsync(_ => (200, jobs));
@@ -71,7 +71,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Ends_with_3_when_there_is_no_scheduler()
+    public async Task Exits_with_3_when_there_is_no_active_scheduler()
     {
         await using var both = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Jobs) : (503, "No scheduler answers."));
 
@@ -84,7 +84,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     [Theory]
     [InlineData("nowhere", 2)]
     [InlineData("http://127.0.0.1:1", 3)]
-    public async Task Says_in_one_line_that_there_is_no_Dkron(string address, int exitCode)
+    public async Task Reports_an_invalid_or_unreachable_Dkron_address_in_one_line(string address, int exitCode)
     {
         var run = await CliRun.OfAsync(["migrate", "dkron", "--from", address, "--endpoint", Endpoint]);
 
@@ -93,7 +93,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Logs_in_with_the_name_and_password_of_the_address_and_shows_neither()
+    public async Task Authenticates_with_the_credentials_in_the_URL_and_never_prints_them()
     {
         await using var dkron = await FakeServer.StartAsync(_ => (401, "{}"));
 
@@ -105,7 +105,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Shows_no_password_of_an_invalid_address()
+    public async Task Does_not_print_the_password_of_an_invalid_address()
     {
         var run = await CliRun.OfAsync(["migrate", "dkron", "--from", "me:secret@old", "--endpoint", Endpoint]);
 
@@ -114,7 +114,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Refuses_what_is_no_list_of_jobs()
+    public async Task Rejects_a_response_that_is_not_a_job_list()
     {
         await using var other = await FakeServer.StartAsync(_ => (200, "{}"));
 

@@ -19,7 +19,7 @@ public sealed class OutputFormsSpec
     }
 
     [Fact]
-    public async Task Lists_as_yaml_for_people_who_edit()
+    public async Task Lists_jobs_as_yaml()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Jobs));
 
@@ -41,7 +41,7 @@ public sealed class OutputFormsSpec
     }
 
     [Fact]
-    public async Task Parts_several_answers_as_documents_of_one_stream()
+    public async Task Separates_several_responses_as_yaml_documents()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"name":"x"}"""));
 
@@ -61,10 +61,10 @@ public sealed class OutputFormsSpec
     [InlineData("a\n\n")]
     [InlineData("a\t\u0000b\u0085\u2028\ud83d\ude00")]
     [InlineData("")]
-    public void Writes_text_that_is_read_as_the_same_text(string text) => AssertReadBack(JsonOutput.Element(json => json.WriteStringValue(text)));
+    public void Special_strings_round_trip_through_yaml(string text) => AssertReadBack(JsonOutput.Element(json => json.WriteStringValue(text)));
 
     [Fact]
-    public void Writes_what_is_read_as_the_same()
+    public void Random_json_values_round_trip_through_yaml()
     {
         var text = Gen.OneOf(
             Gen.String[Gen.Char["ab 01:#-\n\t'\"*&!%@`{}[],?|>~."], 0, 12],

@@ -19,7 +19,7 @@ public sealed class OutputPrinterSpec
     [InlineData("␛[32mok", true, "\e[32mok\e[0m")]
     [InlineData("a␛|[1;3|1mb", true, "a\e[1;31mb\e[0m")]
     [InlineData("␛[2J␛]0;title␇␛[", true, "␛[2J␛]0;title␇␛[")]
-    public void Only_colours_reach_a_terminal_and_nothing_reaches_a_pipe(string parts, bool hasColours, string expected) =>
+    public void Restores_only_colour_escape_sequences_and_only_on_a_terminal(string parts, bool hasColours, string expected) =>
         Assert.Equal(expected, Print(parts, null, hasColours));
 
     private static string Print(string parts, int? tail, bool hasColours)

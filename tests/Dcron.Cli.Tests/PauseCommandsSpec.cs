@@ -54,7 +54,7 @@ public sealed class PauseCommandsSpec
     }
 
     [Fact]
-    public async Task Says_in_words_that_there_is_no_pause_to_end()
+    public async Task Resume_explains_that_no_matching_pause_exists()
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("DELETE", StringComparison.Ordinal)
             ? (404, $$"""{"title":"No such pause","detail":"There is no pause '{{PoolId}}'; GET /api/pauses lists those there are."}""")
@@ -93,7 +93,7 @@ public sealed class PauseCommandsSpec
     [InlineData("job pause --label pool")]
     [InlineData("job pause a B!")]
     [InlineData("job pause a --until 4000w")]
-    public async Task Refuses_a_wrong_call_before_anything_is_sent(string call)
+    public async Task Rejects_invalid_arguments_without_sending_a_request(string call)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
