@@ -55,7 +55,7 @@ public sealed class PbmCommandSpec
             "GET /api/jobs?limit=1000" => """{"items":[{"name":"nightly"},{"name":"tick"}]}""",
             _ => "done\n",
         }));
-        // What is typed, the arrow up for the line before last, and the end of the input.
+        // Enters two commands with tab completion, recalls the first with the up arrow, and exits.
         var screen = await TypeAsync(server.Url, "cl\tsh\t\rdcron \t-j n\t\r", ConsoleKey.UpArrow, ConsoleKey.UpArrow, ConsoleKey.Enter, "exit\r");
 
         Assert.Equal(

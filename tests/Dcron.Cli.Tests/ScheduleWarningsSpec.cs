@@ -2,7 +2,7 @@ using Dcron.Application.Dkron;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>Commands warn about another scheduler's expression, and put a schedule in words on a terminal.</summary>
+/// <summary>Commands warn about cron expressions of other schedulers, and describe schedules in English on a terminal.</summary>
 public sealed class ScheduleWarningsSpec : ApiSpec
 {
     private const string Document = """{"name":"a","schedule":"0 12 * * ? *","work":{"kind":"noop"}}""";

@@ -20,7 +20,7 @@ public sealed class WatchingSpec
         Assert.Equal([$$"""{"id":"{{Id}}","outcome":null}""", $$"""{"id":"{{Id}}","outcome":"Succeeded"}"""], run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
-    // A takeover, or a node that restarts: what was followed before goes on.
+    // A watch must survive a failover or a node restart.
     [Fact]
     public async Task Goes_on_when_nobody_answers_for_a_while_and_says_so_once()
     {
@@ -59,7 +59,7 @@ public sealed class WatchingSpec
         Assert.Contains("more lines\u001b[K\n\u001b[J", run.Out);
     }
 
-    /// <summary>All that it is asked to wait for is over at once.</summary>
+    /// <summary>Fires every timer immediately.</summary>
     private sealed class HastyClock : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

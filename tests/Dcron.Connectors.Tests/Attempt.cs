@@ -12,15 +12,15 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Connectors.Tests;
 
-/// <summary>The work of a job document, run as a node runs it. That node has one secret, <c>bus</c>.</summary>
+/// <summary>Runs a job's work with the runners of a node. The only available secret is <c>bus</c>.</summary>
 internal sealed class Attempt
 {
     public const string Password = "p@ss/word:1", Trace = "00-11111111111111111111111111111111-2222222222222222-01";
 
     private readonly OutputBuffer output = new();
 
-    /// <param name="work">Its JSON is the work.</param>
-    /// <param name="settings">Under dcron.executor.</param>
+    /// <param name="work">Serialized as the <c>work</c> field of the job document.</param>
+    /// <param name="settings">HOCON settings under <c>dcron.executor</c>.</param>
     public Attempt(object work, string settings = "", CancellationToken stop = default)
     {
         Assert.Equal("", Read(JsonSerializer.Serialize(work), out var job));
@@ -41,14 +41,14 @@ internal sealed class Attempt
         return new Run(armed, "n1", output, TimeProvider.System) { TraceParent = Trace };
     }
 
-    /// <returns>The problems, one a line.</returns>
+    /// <returns>The validation problems, one per line.</returns>
     public static string Read(string work, out JobDefinition? job)
     {
         JobDocument.TryRead(JsonElement.Parse($$"""{"schedule": "@daily", "work": {{work}} }"""), JobId.Of("löhne"), out job, out var problems);
         return string.Join('\n', problems);
     }
 
-    /// <returns>The output.</returns>
+    /// <returns>The attempt's output.</returns>
     public static async Task<string> SucceedsAsync(object work, string settings = "")
     {
         var attempt = new Attempt(work, settings);

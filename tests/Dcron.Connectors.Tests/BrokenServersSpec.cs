@@ -4,7 +4,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Connectors.Tests;
 
-/// <summary>Nothing succeeds that no server has confirmed, and whatever waits for one can be stopped.</summary>
+/// <summary>An attempt succeeds only after the server confirms it, and can be stopped while it waits.</summary>
 public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit)
 {
     private const string Body = """{"iban": "never-arrives"}""";
@@ -63,7 +63,7 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     private Relay RelayTo(string kind) =>
         new(kind switch { "grpc" => new Uri(grpc.Url).Authority, "nats" => nats.Address, _ => rabbit.Address }, "never-arrives");
 
-    // 14 is the status that gRPC's library gives a broken connection.
+    // The gRPC library reports a broken connection as status 14, which must fail even if the job expects that status.
     private static object Work(string kind, object server) => kind switch
     {
         "grpc" => new { kind, url = $"http://{server}/billing.Payroll/Echo", body = Body, expectedStatus = 14 },

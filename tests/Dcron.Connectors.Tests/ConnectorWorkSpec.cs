@@ -13,7 +13,7 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Connectors.Tests;
 
-/// <summary>What every node knows of such work, with or without the connectors. Nothing here connects.</summary>
+/// <summary>Validation and serialization of connector work, which need neither the connectors nor a server.</summary>
 public sealed class ConnectorWorkSpec
 {
     private const string Nats = """{"kind":"nats","url":"nats://a,nats://b:4222","subject":"s"}""";

@@ -14,7 +14,7 @@ public sealed class JetStreamSpec(NatsServer server)
 
         Assert.Equal("The stream 'full' has stored 3 bytes for the subject 'full.a': sequence 1.\n", await Attempt.SucceedsAsync(To("full.a", "one")));
         await Attempt.FailsAsync(To("full.a", "two"), "JetStream rejected the message: maximum messages exceeded");
-        // The retry of a rejected message must not pass for a duplicate.
+        // The retry of a rejected message must not be accepted as a duplicate.
         await Attempt.FailsAsync(To("full.a", "two"), "not confirmed");
 
         Assert.Equal(1, await CountAsync("full"));

@@ -58,7 +58,7 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
         new Dictionary<string, string> { ["kind"] = "nats", ["url"] = $"nats://{server.Address}", ["subject"] = "pay", [field] = value },
         $"not sent: work.{field} {reason}");
 
-    // Debian 12's nats-server predates handshake_first. Behind a proxy that terminates TLS it looks the same: TLS first, then INFO.
+    // Debian 12's nats-server predates handshake_first, so a TLS-terminating proxy simulates it: TLS first, then INFO.
     [Fact]
     public async Task Can_begin_with_the_TLS_handshake()
     {

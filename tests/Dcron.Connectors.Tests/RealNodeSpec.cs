@@ -34,7 +34,7 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
 
         await RunAsync("kafka", new() { ["brokerAddress"] = kafka.Brokers, ["topic"] = "dkron", ["message"] = "hello" });
         var record = kafka.First("dkron");
-        // FNV-1a of no bytes is -2128831035, and Dkron takes the remainder without its sign.
+        // The FNV-1a hash of an empty key is -2128831035. Dkron uses the absolute remainder as the partition.
         Assert.Equal(("", "hello", 3), (record.Message.Key, record.Message.Value, record.Partition.Value));
 
         var late = await RunAsync("grpc", new() { ["url"] = $"{service}.Hang", ["timeout"] = "1" }, succeeds: false);
@@ -73,7 +73,7 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
         return ended["output"]!.ToString();
     }
 
-    // A node that has just started, or is short of processor, may refuse for a moment.
+    // Retries, because a node that has just started or is short of CPU may briefly reject requests.
     private Task PostAsync(string path, object body) => Attempt.UntilAsync(
         async () =>
         {

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>One service on three ports: plain with the older reflection, TLS with the newer, and plain with none.</summary>
+/// <summary>Serves one service on three ports: plaintext with v1alpha reflection, TLS with v1 reflection, and plaintext without reflection.</summary>
 public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
 {
     private readonly ServerFolder folder = new();
@@ -30,7 +30,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
 
     public ConcurrentBag<(Slip Slip, Metadata Headers)> Calls { get; } = [];
 
-    /// <summary>The names in those calls of Hang that their client has given up.</summary>
+    /// <summary>The <c>FullName</c> of each <c>Hang</c> request that the client cancelled.</summary>
     public ConcurrentBag<string> Abandoned { get; } = [];
 
     public async ValueTask InitializeAsync()
@@ -87,7 +87,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
         folder.Dispose();
     }
 
-    // The usual lifetime would swallow the SIGTERM that is to end the tests.
+    // The default host lifetime would swallow a SIGTERM sent to the test process.
     private sealed class NoSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

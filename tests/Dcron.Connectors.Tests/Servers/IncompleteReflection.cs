@@ -6,7 +6,7 @@ using Grpc.Reflection.V1Alpha;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>Reflection that cannot supply the file which the header <c>missing-import</c> names. The service imports that file.</summary>
+/// <summary>Server reflection that omits the imported file named in the <c>missing-import</c> header.</summary>
 internal sealed class IncompleteReflection() : ReflectionServiceImpl(Payroll.Descriptor)
 {
     public override Task ServerReflectionInfo(

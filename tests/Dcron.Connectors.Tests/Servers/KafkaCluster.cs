@@ -8,7 +8,7 @@ using Dcron.Connectors.Tests.Servers;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>librdkafka's mock cluster: it speaks Kafka's protocol on loopback, without TLS and SASL, and makes topics of four partitions.</summary>
+/// <summary>librdkafka's mock cluster. It listens on loopback without TLS or SASL, and creates topics with four partitions.</summary>
 public sealed class KafkaCluster : IDisposable
 {
     private readonly IAdminClient owner = new AdminClientBuilder([new("test.mock.num.brokers", "2")]).SetLogHandler((_, _) => { }).Build();
@@ -27,7 +27,7 @@ public sealed class KafkaCluster : IDisposable
         return consumer.Consume(Patience);
     }
 
-    /// <summary>The client for .NET does not offer the controls of the mock, so they are called directly.</summary>
+    /// <summary>Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose the mock's controls.</summary>
     public void Forbid(string topic)
     {
         var client = (SafeHandle)typeof(Handle).GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(owner.Handle)!;
@@ -37,7 +37,7 @@ public sealed class KafkaCluster : IDisposable
 
     public void Dispose() => owner.Dispose();
 
-    // Of that one of its several builds which the client has chosen.
+    // librdkafka ships in several builds, so use the one that the client has loaded.
     private static T Export<T>(string name)
     {
         var library = Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(one => one.ModuleName.Contains("librdkafka", StringComparison.Ordinal));
