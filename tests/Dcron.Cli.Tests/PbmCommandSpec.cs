@@ -15,7 +15,7 @@ public sealed class PbmCommandSpec
     [Theory]
     [InlineData("cluster show", """{"line":"cluster show"}""")]
     [InlineData("--output json dcron pause -j nightly -r a|b", """{"line":"dcron pause -j nightly -r \"a|b\""}""")]
-    public async Task Sends_one_command_word_for_word(string words, string body)
+    public async Task Sends_a_command_line_verbatim(string words, string body)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "one\ntwo\n"));
 
@@ -28,7 +28,7 @@ public sealed class PbmCommandSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Talks_to_the_node_that_is_named_and_runs_the_lines_of_a_script(bool byUrl)
+    public async Task Sends_each_line_of_a_script_to_the_given_node(bool byUrl)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "x\n"));
 
@@ -39,7 +39,7 @@ public sealed class PbmCommandSpec
     }
 
     [Fact]
-    public async Task Ends_with_1_when_the_line_is_refused()
+    public async Task Exits_with_1_when_the_command_is_rejected()
     {
         await using var server = await FakeServer.StartAsync(_ => (409, """{"title":"No","detail":"There are no commands 'x'."}"""));
 
@@ -47,7 +47,7 @@ public sealed class PbmCommandSpec
     }
 
     [Fact]
-    public async Task Prompts_completes_and_remembers()
+    public async Task The_prompt_supports_tab_completion_and_history()
     {
         await using var server = await FakeServer.StartAsync(request => (200, request switch
         {
@@ -65,7 +65,7 @@ public sealed class PbmCommandSpec
     }
 
     [Fact]
-    public async Task Edits_a_line_as_shells_do()
+    public async Task The_prompt_supports_shell_line_editing_keys()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "done\n"));
 

@@ -8,7 +8,7 @@ public sealed class RestoreCommandSpec
         """;
 
     [Fact]
-    public async Task Restores_the_jobs_that_are_named_or_those_deleted_since_a_time()
+    public async Task Restores_jobs_by_name_or_by_deletion_time()
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Deleted) : (201, """{"paused":{"reason":""}}"""));
 
@@ -21,7 +21,7 @@ public sealed class RestoreCommandSpec
     }
 
     [Fact]
-    public async Task A_job_that_is_not_found_is_looked_for_in_the_trash()
+    public async Task Show_mentions_that_a_missing_job_is_in_the_trash()
     {
         await using var server = await FakeServer.StartAsync(request =>
             request == "GET /api/jobs/old" ? (404, """{"detail":"Job 'old' does not exist."}""") : (200, Deleted));
@@ -30,7 +30,7 @@ public sealed class RestoreCommandSpec
     }
 
     [Fact]
-    public async Task Lists_what_can_be_restored()
+    public async Task Lists_deleted_jobs()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Deleted));
 
@@ -43,7 +43,7 @@ public sealed class RestoreCommandSpec
     [InlineData("job restore")]
     [InlineData("job restore a --since 2h")]
     [InlineData("job restore --since yesterday")]
-    public async Task Sends_nothing_when_the_call_is_wrong(string call)
+    public async Task Sends_nothing_after_a_usage_error(string call)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Deleted));
 

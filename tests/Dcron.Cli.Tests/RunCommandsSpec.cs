@@ -11,7 +11,7 @@ public sealed class RunCommandsSpec
     [InlineData("job run backup --env A=b --force -- y", """{"environment":{"A":"b"},"arguments":["y"],"force":true}""")]
     [InlineData("job run backup --input day=2027-01-31 --input note=a=b", """{"inputs":{"day":"2027-01-31","note":"a=b"}}""")]
     [InlineData("job run backup full -3 -- --wait -- -x", """{"arguments":["full","-3","--wait","--","-x"]}""")]
-    public async Task Runs_a_job_with_what_is_asked_for(string call, string body)
+    public async Task Sends_the_run_options_in_the_request_body(string call, string body)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
 
@@ -24,7 +24,7 @@ public sealed class RunCommandsSpec
     [Theory]
     [InlineData("job run backup --wait", "Use 'dcron run', which has --wait")]
     [InlineData("job run backup --dry-run -- --dry-run", "has no option '--dry-run' and passes it to the job")]
-    public async Task Warns_of_an_option_that_it_hands_to_the_job(string call, string told)
+    public async Task Warns_when_an_unknown_option_is_passed_to_the_job(string call, string told)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
 
@@ -39,7 +39,7 @@ public sealed class RunCommandsSpec
     [InlineData(" a b ")]
     [InlineData(" a b \n")]
     [InlineData("\uFEFF a b \r\n")]
-    public async Task Reads_an_input_from_a_file_without_its_line_end(string text)
+    public async Task Reads_an_input_from_a_file_without_its_trailing_newline(string text)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
 
@@ -52,7 +52,7 @@ public sealed class RunCommandsSpec
     [InlineData("job run backup --input day", "--input must have the form NAME=VALUE")]
     [InlineData("job run backup --input-file pin", "--input-file must have the form NAME=FILE")]
     [InlineData("job run backup --input-file pin=no-such-file", "The file for input pin does not exist")]
-    public async Task Starts_nothing_where_an_option_is_wrong(string call, string told)
+    public async Task Starts_nothing_when_an_input_option_is_invalid(string call, string told)
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
 
@@ -64,7 +64,7 @@ public sealed class RunCommandsSpec
     }
 
     [Fact]
-    public async Task Says_who_asks_by_the_name_of_the_account()
+    public async Task Sends_the_local_user_name_as_the_requester()
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
 
@@ -89,7 +89,7 @@ public sealed class RunCommandsSpec
     [InlineData("""["n1","n2"]""", "killing backup.20261124T070000Z on n1, n2")]
     [InlineData("""["n2"],"awaited":["n2"]""", "killing backup.20261124T070000Z on n2; n2 is away, so the kill takes effect there when it returns")]
     [InlineData("[]", "killed backup.20261124T070000Z (not assigned to any node)")]
-    public async Task Kills_an_execution_and_says_where(string nodes, string said)
+    public async Task Kills_an_execution_and_names_its_nodes(string nodes, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, $$"""{"executionId":"backup.20261124T070000Z","nodes":{{nodes}}}"""));
 
@@ -114,7 +114,7 @@ public sealed class RunCommandsSpec
     }
 
     [Fact]
-    public async Task Follows_a_run_that_never_had_a_node_to_its_reason()
+    public async Task Follow_prints_the_reason_of_a_run_that_was_never_placed()
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("POST", StringComparison.Ordinal)
             ? (202, """{"executionId":"backup.20261124T070000Z.m1"}""")
@@ -130,7 +130,7 @@ public sealed class RunCommandsSpec
     [Theory]
     [InlineData("Succeeded", "", 0)]
     [InlineData("Failed", "exit code 3", 1)]
-    public async Task Follows_a_run_to_its_end_and_ends_as_it_did(string outcome, string reason, int exitCode)
+    public async Task Follow_streams_the_output_and_sets_the_exit_code_by_outcome(string outcome, string reason, int exitCode)
     {
         const string id = "backup.20261124T070000Z.m1";
         await using var server = await FakeServer.StartAsync(request => request switch

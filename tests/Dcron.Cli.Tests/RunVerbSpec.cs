@@ -43,7 +43,7 @@ public sealed class RunVerbSpec
     [InlineData("run backup --key --dry-run", "Option '--key' requires a value")]
     [InlineData("run backup --dry-run=maybe", "--help")]
     [InlineData("run", "--help")]
-    public async Task Rejects_what_it_does_not_understand_and_sends_nothing(string call, string error)
+    public async Task Rejects_unknown_options_and_arguments_and_sends_nothing(string call, string error)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, Started));
 
@@ -61,7 +61,7 @@ public sealed class RunVerbSpec
     [InlineData("Cancelled", 1)]
     [InlineData("Skipped", 1)]
     [InlineData("Lost", 1)]
-    public async Task Waits_for_the_outcome_of_the_execution_and_not_of_its_first_attempt(string outcome, int exitCode)
+    public async Task Waits_for_the_execution_outcome_beyond_a_failed_first_attempt(string outcome, int exitCode)
     {
         var answers = new Queue<(int, string)>([(202, Started), (200, Execution(null)), (200, Execution(outcome))]);
         await using var server = await FakeServer.StartAsync(_ => answers.Dequeue());

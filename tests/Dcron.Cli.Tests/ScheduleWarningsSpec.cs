@@ -12,7 +12,7 @@ public sealed class ScheduleWarningsSpec : ApiSpec
     [InlineData("job apply -f -")]
     [InlineData("job apply -f - --dry-run")]
     [InlineData("preview '0 12 * * ? *'")]
-    public async Task Warns_on_standard_error(string line)
+    public async Task Warns_of_an_AWS_cron_expression_on_standard_error(string line)
     {
         var run = await RunAsync(line, isTerminal: false);
 
@@ -26,7 +26,7 @@ public sealed class ScheduleWarningsSpec : ApiSpec
     [InlineData("job create a --after b -- true", "created a\n")]
     [InlineData("job apply -f -", "created a (every hour at :12, UTC)\n")]
     [InlineData("preview '@every 2w from 2027-01-08' -n 1", "2027-01-08T00:00:00Z\nSchedule: every 14 days from 8 January 2027 at 00:00, UTC\n")]
-    public async Task Puts_the_schedule_in_words_on_a_terminal(string line, string expected)
+    public async Task Describes_the_schedule_in_English_on_a_terminal(string line, string expected)
     {
         var run = await RunAsync(line, isTerminal: true);
 
@@ -34,7 +34,7 @@ public sealed class ScheduleWarningsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Previews_a_hashed_range_with_the_words_of_its_due_times()
+    public async Task Preview_describes_a_hashed_range_by_its_resolved_time()
     {
         var run = await RunAsync("preview 'H(0-59) H(0-23) * * *' -n 1", isTerminal: true);
 

@@ -12,7 +12,7 @@ public sealed class StatusSpec
     [InlineData("advice", 0, "healthy")]
     [InlineData("warning", 0, "degraded")]
     [InlineData("critical", 1, "unhealthy")]
-    public async Task Reports_the_health_in_words_and_in_its_exit_code(string severity, int exitCode, string status)
+    public async Task Reports_cluster_health_in_the_output_and_the_exit_code(string severity, int exitCode, string status)
     {
         await using var server = await FakeServer.StartAsync(request => request switch
         {
@@ -30,7 +30,7 @@ public sealed class StatusSpec
     }
 
     [Fact]
-    public async Task Counts_the_nodes_that_are_away_and_their_attempts()
+    public async Task Counts_restarting_nodes_and_their_awaited_attempts()
     {
         const string Awaited = """[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]""";
         await using var server = await FakeServer.StartAsync(request => request switch

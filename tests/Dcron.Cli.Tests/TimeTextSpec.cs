@@ -8,7 +8,7 @@ public sealed class TimeTextSpec
     [InlineData("2h", "2026-11-24T05:00:00Z", "")]
     [InlineData("2026-11-23", "2026-11-23T00:00:00Z", "--from 2026-11-23 is 2026-11-23T00:00:00Z, interpreted in the local time zone (UTC).\n")]
     [InlineData("2026-11-23 08:00", "2026-11-23T08:00:00Z", "--from 2026-11-23 08:00 is 2026-11-23T08:00:00Z, interpreted in the local time zone (UTC).\n")]
-    public async Task Takes_times_as_people_write_them(string text, string sent, string said)
+    public async Task Accepts_timestamps_dates_and_relative_times(string text, string sent, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
 
@@ -22,7 +22,7 @@ public sealed class TimeTextSpec
     [Theory]
     [InlineData("--from", "yesterday")]
     [InlineData("--since", "03:00")]
-    public async Task Refuses_what_is_no_time_before_it_is_sent(string option, string text)
+    public async Task Rejects_an_invalid_time_without_sending_a_request(string option, string text)
     {
         var run = await CliRun.OfAsync(["execution", "list", option, text]);
 

@@ -3,7 +3,7 @@ namespace Dcron.Cli.Tests;
 public sealed class ViewCommandsSpec
 {
     [Fact]
-    public async Task Prints_the_output_of_one_attempt_as_it_is()
+    public async Task Prints_the_output_of_a_single_attempt_unchanged()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """{"attempts":[{"node":"n1","number":1,"outcome":"Succeeded","output":"a\tb\nno end","outputCut":7}]}"""));
@@ -15,7 +15,7 @@ public sealed class ViewCommandsSpec
     }
 
     [Fact]
-    public async Task Tells_the_outputs_of_several_attempts_apart()
+    public async Task Separates_the_outputs_of_several_attempts_with_headers()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """{"attempts":[{"node":"n1","number":1,"output":"a"},{"node":"n2","number":1,"outcome":"Lost","output":null}]}"""));
@@ -27,7 +27,7 @@ public sealed class ViewCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_the_earlier_revisions_of_a_job_and_prints_one_ready_to_be_applied()
+    public async Task Lists_earlier_revisions_and_prints_one_as_a_job_document()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """{"items":[{"revision":2,"until":"2026-11-24T07:00:00Z","definition":{"name":"a","schedule":"@daily","work":{"kind":"noop"}}}],"next":null}"""));
@@ -43,7 +43,7 @@ public sealed class ViewCommandsSpec
     }
 
     [Fact]
-    public async Task Shows_the_limits_and_who_waits_for_a_slot()
+    public async Task Queue_shows_concurrency_limits_and_waiting_executions()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """{"limits":[{"limit":"pool=db","most":4,"taken":4,"waiting":1}],"items":[{"position":1,"executionId":"a.20261124T070000Z","priority":5,"since":"2026-11-24T07:00:00Z","reason":"full"}],"next":null}"""));

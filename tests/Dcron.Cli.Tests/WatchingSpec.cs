@@ -5,7 +5,7 @@ public sealed class WatchingSpec
     private const string Id = "backup.20261124T020000Z";
 
     [Fact]
-    public async Task Prints_what_has_changed_until_there_is_no_more_to_see()
+    public async Task Prints_each_change_until_the_execution_ends()
     {
         var looks = 0;
         await using var server = await FakeServer.StartAsync(_ => (200, ++looks switch
@@ -22,7 +22,7 @@ public sealed class WatchingSpec
 
     // A watch must survive a failover or a node restart.
     [Fact]
-    public async Task Goes_on_when_nobody_answers_for_a_while_and_says_so_once()
+    public async Task Keeps_watching_through_an_outage_and_reports_it_once()
     {
         var looks = 0;
         await using var server = await FakeServer.StartAsync(_ => ++looks switch
@@ -39,7 +39,7 @@ public sealed class WatchingSpec
     }
 
     [Fact]
-    public async Task Ends_where_nobody_has_answered_at_all()
+    public async Task Exits_with_3_if_the_first_request_finds_no_scheduler()
     {
         await using var server = await FakeServer.StartAsync(_ => (503, """{"title":"No scheduler","detail":"No scheduler answers."}"""));
 
@@ -47,7 +47,7 @@ public sealed class WatchingSpec
     }
 
     [Fact]
-    public async Task Draws_over_what_a_terminal_shows_and_cuts_what_does_not_fit()
+    public async Task Redraws_the_terminal_and_truncates_lines_beyond_its_height()
     {
         var looks = 0;
         await using var server = await FakeServer.StartAsync(_ => ++looks > 2 ? (500, "{}") : (200, """{"items":[{"name":"a"},{"name":"b"},{"name":"c"},{"name":"d"}],"next":null}"""));

@@ -6,7 +6,7 @@ public sealed class WhyCommandSpec
         """{"due":"2026-11-24T03:00:00Z","outcome":"Lost","reason":"node n1 left","node":"n1","executionId":"backup.20261124T030000Z","startedAt":"2026-11-24T03:00:00.012Z","late":"12ms","decidedAt":"2026-11-24T02:59:44Z","candidates":{"count":12,"nodes":["n1","n2","n3","n4"],"otherCount":2,"others":[{"node":"n9","reason":"it lacks the tag gpu=yes"}]}}""";
 
     [Fact]
-    public async Task Prints_a_line_for_each_due_time_and_before_it_what_keeps_the_job_from_running()
+    public async Task Prints_what_blocks_the_job_and_then_one_line_per_due_time()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"Europe/Berlin","next":"2026-11-25T03:00:00Z","notNow":["It is paused since \u001b[2J yesterday."],"at":null,"nothingDue":[],"items":[{{Entry}}]}"""));
@@ -27,7 +27,7 @@ public sealed class WhyCommandSpec
     }
 
     [Fact]
-    public async Task Says_of_an_instant_why_nothing_was_due_and_shows_the_nearest_due_times_in_detail()
+    public async Task Explains_why_nothing_was_due_and_shows_the_nearest_due_times()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"UTC","next":null,"notNow":[],"at":"2026-11-24T02:00:00Z","nothingDue":["It is not due then."],"items":[{{Entry}}]}"""));
@@ -42,7 +42,7 @@ public sealed class WhyCommandSpec
     }
 
     [Fact]
-    public async Task Asks_for_a_time_and_prints_the_answer_as_it_is_for_programs()
+    public async Task Sends_a_time_range_and_prints_the_json_response_unchanged()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"job":"backup","items":[]}"""));
 
@@ -63,7 +63,7 @@ public sealed class WhyCommandSpec
     }
 
     [Fact]
-    public async Task Refuses_an_instant_together_with_a_time()
+    public async Task Rejects_an_instant_combined_with_a_time_range()
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
 

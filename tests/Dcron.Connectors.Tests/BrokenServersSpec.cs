@@ -19,7 +19,7 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     }
 
     [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
-    public async Task Stops_while_a_server_says_nothing(string kind)
+    public async Task Can_be_stopped_while_the_server_does_not_respond(string kind)
     {
         using var silent = Ports.Closed();
         silent.Listen();
@@ -27,7 +27,7 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     }
 
     [Theory, MemberData(nameof(Kinds))]
-    public async Task Stops_while_it_waits_for_the_confirmation_and_leaves_no_connection(string kind)
+    public async Task Stopping_while_waiting_for_the_confirmation_closes_the_connection(string kind)
     {
         await using var relay = RelayTo(kind);
         await Attempt.StopsAsync(Work(kind, relay.Address), _ => relay.Holds);
@@ -48,7 +48,7 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     }
 
     [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
-    public async Task Connects_to_nothing_that_the_node_forbids(string kind)
+    public async Task Does_not_connect_when_the_node_forbids_the_kind_or_URL(string kind)
     {
         using var server = Ports.Closed();
         server.Listen();

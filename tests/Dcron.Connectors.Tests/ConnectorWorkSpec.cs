@@ -25,7 +25,7 @@ public sealed class ConnectorWorkSpec
     [InlineData("""{"kind":"grpc","url":"https://a/b.C/D","body":"{}","expectedStatus":5,"headers":{"B":"1","a":""},"tls":{"caFile":"/ca.pem"}}""")]
     [InlineData("""{"kind":"rabbitmq","url":"amqps://a/v","routingKey":"q","declareQueue":true,"durable":false,"tls":{"skipVerify":true}}""")]
     [InlineData("""{"kind":"kafka","url":"kafka://a","user":"u","password":"p","mechanism":"plain","topic":"t","key":"","body":"AA==","base64":true}""")]
-    public void Comes_back_from_document_and_wire_as_it_was_and_travels_as_what_earlier_releases_read(string work)
+    public void Round_trips_and_is_serialized_as_foreign_work_for_older_releases(string work)
     {
         var job = Job(work);
 
@@ -46,7 +46,7 @@ public sealed class ConnectorWorkSpec
     [InlineData("""{"kind":"rabbitmq","url":"amqp://a","routingKey":""}""", "routingKey")]
     [InlineData("""{"kind":"rabbitmq","url":"amqp://a","exchange":"e","routingKey":"","declareQueue":true}""", "routingKey")]
     [InlineData("""{"kind":"foreign","executor":"dcron-connector:nats"}""", "executor")]
-    public void Tells_all_mistakes_by_field_and_quotes_no_password(string work, string fields)
+    public void Reports_all_errors_by_field_without_quoting_a_password(string work, string fields)
     {
         var problems = Attempt.Read(work, out _);
 
@@ -61,7 +61,7 @@ public sealed class ConnectorWorkSpec
     [InlineData("tlsHandshakeFirst", "true", "dcron-connector:nats/2")]
     [InlineData("credentials", "x", "dcron-connector:nats/2")]
     [InlineData("nkeySeed", "x", "dcron-connector:nats/2")]
-    public void Work_with_a_newer_field_is_stored_so_that_an_older_node_does_not_run_it(string field, string value, string executor) =>
+    public void Work_with_a_newer_field_gets_an_executor_name_unknown_to_older_nodes(string field, string value, string executor) =>
         Assert.Equal(executor, ((ConnectorWork)Job(Nats).Work).With(field, value).ToProto().Foreign.Executor);
 
     [Theory]
@@ -71,14 +71,14 @@ public sealed class ConnectorWorkSpec
         Assert.IsType<ForeignWork>(ConnectorWork.From(((ConnectorWork)Job(Nats).Work).ToForeign() with { Executor = executor }));
 
     [Fact]
-    public void Warns_of_a_secret_where_none_is_put_in() =>
+    public void Warns_of_a_secret_reference_in_a_field_without_substitution() =>
         Assert.Matches(@"^work\.subject: ", Assert.Single(SecretReferences.Warnings(((ConnectorWork)Job(Nats).Work).With("subject", "${secret:bus}"))));
 
     [Theory]
     [InlineData("""["nats://a:4222", "nats://b"]""", true)]
     [InlineData("""["nats://a"]""", false)]
     [InlineData("""["*", "!nats://b"]""", false)]
-    public void Needs_leave_for_each_of_its_servers(string urls, bool allowed)
+    public void Every_server_URL_must_be_allowed(string urls, bool allowed)
     {
         var config = ConfigurationFactory.ParseString($"dcron.executor.allow.urls = {urls}").WithFallback(DcronSettings.Reference);
         var policy = new ExecutionPolicy(RunnerSettings.Read(config), []);
@@ -87,7 +87,7 @@ public sealed class ConnectorWorkSpec
     }
 
     [Fact]
-    public async Task Fails_on_a_node_without_the_connectors_which_says_what_to_do()
+    public async Task Fails_with_a_remedy_on_a_node_without_connectors()
     {
         var end = await RunnerSet.All().RunAsync(Attempt.RunOf(Job(Nats), new OutputBuffer()), default);
 

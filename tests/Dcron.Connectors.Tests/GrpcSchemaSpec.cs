@@ -21,11 +21,11 @@ public sealed class GrpcSchemaSpec(GrpcServer server)
     [InlineData(
         """{"extras":[{"@type":"x/google.protobuf.Int64Value","value":9007199254740993}]}""",
         """{"extras":[{"@type":"x/google.protobuf.Int64Value","value":"9007199254740993"}]}""")]
-    public async Task Well_known_types_come_back_as_they_were_sent(string body, string echo) =>
+    public async Task Well_known_types_round_trip(string body, string echo) =>
         Assert.Equal(echo + "\n", await Attempt.SucceedsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", body }));
 
     [Fact]
-    public Task A_wrapper_refuses_what_its_field_would() =>
+    public Task A_wrapper_type_rejects_a_value_invalid_for_its_underlying_type() =>
         Attempt.FailsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", body = """{"account":1.5}""" }, "work.body.account must be a whole number");
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class GrpcSchemaSpec(GrpcServer server)
     public async Task A_missing_import_that_no_type_needs_is_skipped(string file) => Assert.Equal("{\"i32\":1}\n", await Attempt.SucceedsAsync(Lacking(file)));
 
     [Fact]
-    public Task A_missing_import_that_a_type_needs_is_named() =>
+    public Task A_missing_import_that_a_type_needs_is_named_in_the_error() =>
         Attempt.FailsAsync(Lacking("google/protobuf/any.proto"), "not sent: the server's reflection lacks the imported file 'google/protobuf/any.proto'");
 
     private object Lacking(string file) =>

@@ -33,7 +33,7 @@ public sealed class GrpcSpec(GrpcServer server)
     [InlineData("Echo", """{"i64": 9007199254740993, "scan": "_w"}""", "{\"i64\":\"9007199254740993\",\"scan\":\"/w==\"}\n")]
     [InlineData("EchoAll", "", "")]
     [InlineData("EchoAll", """{"i32": 1} {"i32": 2}""", "{\"i32\":1}\n{\"i32\":2}\n")]
-    public async Task Writes_a_line_for_each_answer(string method, string body, string output) =>
+    public async Task Writes_one_line_per_response_message(string method, string body, string output) =>
         Assert.Equal(output, await Attempt.SucceedsAsync(Call(method, body)));
 
     [Theory]
@@ -49,15 +49,15 @@ public sealed class GrpcSpec(GrpcServer server)
     [InlineData("Echo", "{} {}", "work.body has 2 requests, and Echo takes one")]
     [InlineData("Close", "", "work.url: billing.Payroll has no method 'Close'; it has Echo, EchoAll")]
     [InlineData("../billing.Tax/Echo", "", "work.url: the server has no service 'billing.Tax'; it has billing.Payroll")]
-    public Task Tells_by_field_what_does_not_fit_the_server(string method, string body, string reason) =>
+    public Task Names_the_field_that_does_not_match_the_server_schema(string method, string body, string reason) =>
         Attempt.FailsAsync(Call(method, body), $"not sent: {reason}");
 
     [Fact]
-    public void Says_that_an_answer_cannot_be_shown() =>
+    public void Reports_a_response_that_cannot_be_decoded() =>
         Assert.StartsWith("[2 bytes that cannot be shown", new ProtobufToJson(Types).Format(Slip.Descriptor, [10, 99]), StringComparison.Ordinal);
 
     [Fact]
-    public async Task Judges_by_the_status_and_masks_secrets_in_what_comes_back()
+    public async Task Decides_the_outcome_by_status_and_masks_secrets_in_responses()
     {
         const string body = """{"fullName": "${secret:bus}"}""";
         Assert.Equal(RunEnd.Failed("status 6 (AlreadyExists), expected 0: ***", 6), await new Attempt(Call("Refuse", body)).End);
@@ -80,7 +80,7 @@ public sealed class GrpcSpec(GrpcServer server)
     }
 
     [Fact]
-    public async Task Trusts_a_certificate_only_as_the_job_says()
+    public async Task Verifies_the_server_certificate_according_to_the_job_TLS_settings()
     {
         using var stranger = new ServerFolder();
         await Attempt.SucceedsAsync(With(new { caFile = server.CaFile }));
@@ -97,7 +97,7 @@ public sealed class GrpcSpec(GrpcServer server)
         Attempt.FailsAsync(new { kind = "grpc", url = $"{server.UrlWithoutReflection}/Echo", expectedStatus = 12 }, "the server offers no reflection");
 
     [Fact]
-    public async Task Calls_off_a_call_that_is_stopped_even_if_it_expects_that_status()
+    public async Task Stopping_cancels_the_call_and_fails_even_if_Cancelled_is_expected()
     {
         await Attempt.StopsAsync(Call("Hang", """{"fullName": "stopped"}""", 1), attempt => attempt.Output.Length > 0);
         await Attempt.UntilAsync(() => server.Abandoned.Contains("stopped"), () => "the server still has the call");

@@ -8,7 +8,7 @@ namespace Dcron.Connectors.Tests;
 public sealed class JetStreamSpec(NatsServer server)
 {
     [Fact]
-    public async Task Succeeds_only_for_what_the_stream_has_stored()
+    public async Task Succeeds_only_if_the_stream_stores_the_message()
     {
         await CreateStreamAsync("full", maxMessages: 1);
 
@@ -21,7 +21,7 @@ public sealed class JetStreamSpec(NatsServer server)
     }
 
     [Fact]
-    public async Task A_retry_is_stored_once_and_other_messages_are_not_taken_for_it()
+    public async Task Deduplicates_a_retry_but_not_other_messages()
     {
         await CreateStreamAsync("once");
         await Attempt.SucceedsAsync(To("once.a"));
@@ -64,7 +64,7 @@ public sealed class JetStreamSpec(NatsServer server)
     [InlineData("")]
     [InlineData("thanks")]
     [InlineData("""{"stream":"s","seq":0,"duplicate":true}""")]
-    public async Task The_reply_of_a_subscriber_is_no_acknowledgement(string reply)
+    public async Task A_reply_from_an_ordinary_subscriber_is_not_an_acknowledgement(string reply)
     {
         Task failing = Task.CompletedTask;
         var heard = await server.HearAsync("service", () =>

@@ -7,7 +7,7 @@ public sealed class KafkaSpec(KafkaCluster cluster)
     [Theory]
     [InlineData("keyed", "eu")]
     [InlineData("keyless", null)]
-    public async Task Produces_a_record_and_says_where_it_is(string topic, string? key)
+    public async Task Produces_a_record_and_reports_its_partition_and_offset(string topic, string? key)
     {
         var output = await Attempt.SucceedsAsync(new { kind = "kafka", url = cluster.Url, topic, key, body = "Zoë", headers = new { month = "11" } });
 
@@ -18,18 +18,18 @@ public sealed class KafkaSpec(KafkaCluster cluster)
     }
 
     [Fact]
-    public Task Fails_what_the_broker_refuses()
+    public Task Fails_when_the_broker_rejects_the_record()
     {
         cluster.Forbid("closed");
         return Attempt.FailsAsync(new { kind = "kafka", url = cluster.Url, topic = "closed" }, "'closed': Broker: Topic authorization failed");
     }
 
     [Fact]
-    public Task Sends_nothing_to_a_broker_that_does_not_let_its_user_in() =>
+    public Task Fails_when_the_broker_cannot_authenticate_the_user() =>
         Attempt.FailsAsync(new { kind = "kafka", url = cluster.Url, topic = "t", user = "clerk", password = "${secret:bus}" }, "SCRAM-SHA-512");
 
     [Fact]
-    public async Task Says_why_it_waits_for_a_broker()
+    public async Task Prints_the_connection_error_while_waiting_for_a_broker()
     {
         using var down = Ports.Closed();
         await Attempt.StopsAsync(

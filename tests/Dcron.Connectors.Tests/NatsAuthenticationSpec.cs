@@ -54,7 +54,7 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
     [InlineData("nkeySeed", "${secret:bus}", "must be the seed of a user NKey")]
     [InlineData("nkeySeed", "SU", "must be the seed of a user NKey")]
     [InlineData("nkeySeed", "SUAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "must be the seed of a user NKey")]
-    public Task Names_the_field_whose_value_is_unusable(string field, string value, string reason) => Attempt.FailsAsync(
+    public Task Names_the_credential_field_with_an_invalid_value(string field, string value, string reason) => Attempt.FailsAsync(
         new Dictionary<string, string> { ["kind"] = "nats", ["url"] = $"nats://{server.Address}", ["subject"] = "pay", [field] = value },
         $"not sent: work.{field} {reason}");
 

@@ -5,7 +5,7 @@ namespace Dcron.Connectors.Tests;
 public sealed class NatsSpec(NatsServer server)
 {
     [Fact]
-    public async Task Publishes_bytes_with_headers_by_any_server_that_is_up()
+    public async Task Publishes_bytes_with_headers_through_any_reachable_server()
     {
         using var down = Ports.Closed();
         var url = $"nats://{down.LocalEndPoint},nats://{server.Address}";
@@ -21,11 +21,11 @@ public sealed class NatsSpec(NatsServer server)
     [InlineData("wrong", "pay", 1, "Authorization Violation")]
     [InlineData(Attempt.Password, "forbidden", 1, "Permissions Violation")]
     [InlineData(Attempt.Password, "pay", 5000, "4096")]
-    public Task Fails_what_the_server_does_not_take(string password, string subject, int bytes, string reason) =>
+    public Task Fails_when_the_server_rejects_the_login_subject_or_size(string password, string subject, int bytes, string reason) =>
         Attempt.FailsAsync(new { kind = "nats", url = $"nats://{server.Address}", user = "clerk", password, subject, body = new string('x', bytes) }, reason);
 
     [Fact]
-    public async Task Speaks_TLS_and_WebSocket_with_a_token()
+    public async Task Connects_over_TLS_and_WebSocket_with_a_token()
     {
         using var folder = new ServerFolder();
         const string tls = """tls { cert_file: "certificate.pem", key_file: "key.pem", timeout: 300 }""";

@@ -6,7 +6,7 @@ namespace Dcron.Connectors.Tests;
 public sealed class RabbitMqSpec(RabbitMqServer server)
 {
     [Fact]
-    public async Task Declares_the_queue_and_has_the_message_in_it_when_it_succeeds()
+    public async Task Declares_the_queue_and_publishes_the_message_to_it()
     {
         var output = await Attempt.SucceedsAsync(To("made", ("declareQueue", true), ("contentType", "text/csv"), ("messageId", "m1")));
 
@@ -18,7 +18,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
     }
 
     [Fact]
-    public async Task Uses_an_existing_queue_whatever_its_arguments()
+    public async Task Uses_an_existing_queue_regardless_of_its_arguments()
     {
         var quorum = new Dictionary<string, object?> { ["x-queue-type"] = "quorum" };
         await server.Channel.QueueDeclareAsync("replicated", durable: true, exclusive: false, autoDelete: false, quorum);
@@ -40,7 +40,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
     }
 
     [Fact]
-    public async Task Routes_by_an_exchange_and_fails_when_the_queue_is_full()
+    public async Task Routes_through_an_exchange_and_fails_when_the_queue_is_full()
     {
         var one = new Dictionary<string, object?> { ["x-max-length"] = 1, ["x-overflow"] = "reject-publish" };
         await server.Channel.QueueDeclareAsync("small", durable: true, exclusive: false, autoDelete: false, one);
@@ -51,7 +51,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
     }
 
     [Fact]
-    public async Task Fails_what_the_broker_does_not_take()
+    public async Task Fails_for_a_wrong_queue_exchange_password_or_vhost()
     {
         await Attempt.FailsAsync(To("nowhere"), "the message for the queue 'nowhere' reached no queue");
         await Attempt.FailsAsync(To("q", ("exchange", "none")), "no exchange 'none'");
@@ -60,7 +60,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
     }
 
     [Fact]
-    public async Task Trusts_a_certificate_only_as_the_job_says()
+    public async Task Verifies_the_server_certificate_according_to_the_job_TLS_settings()
     {
         var url = ("url", $"amqps://{server.TlsAddress}/%2F");
         await Attempt.SucceedsAsync(To("nowhere", url, ("mandatory", false), ("tls", new { caFile = server.CaFile })));

@@ -12,7 +12,7 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
     private TestNode node = null!;
 
     [Fact]
-    public async Task Finds_the_folder_by_its_setting_and_runs_the_jobs_of_Dkron()
+    public async Task Loads_connectors_from_the_configured_directory_and_runs_Dkron_jobs()
     {
         var service = grpc.Url["http://".Length..];
 
