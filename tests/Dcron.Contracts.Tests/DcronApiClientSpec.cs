@@ -3,7 +3,7 @@ using Dcron.Contracts.Errors;
 
 namespace Dcron.Contracts.Tests;
 
-/// <summary>What a program sees of the client. The specs of the command line cover its requests.</summary>
+/// <summary>The client's public behaviour. The CLI specs cover the requests that it sends.</summary>
 public sealed class DcronApiClientSpec
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

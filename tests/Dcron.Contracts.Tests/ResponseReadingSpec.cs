@@ -46,7 +46,7 @@ public sealed class ResponseReadingSpec
         Assert.Equal(new DateTimeOffset(2026, 11, 24, 7, 0, 0, 4, TimeSpan.Zero), attempt.StartAt);
     }
 
-    // Every member of every record gets a value, so a member of a type that the reader lacks fails here.
+    // The sample sets every member, so this fails if the reader does not support a member's type.
     [Fact]
     public void What_the_server_writes_is_read_back_unchanged() => Assert.All(Records, type =>
     {

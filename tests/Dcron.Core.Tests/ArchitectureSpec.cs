@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>The layers of docs/internals/contributing.md. FolderCyclesSpec checks the folders within each project.</summary>
+/// <summary>Enforces the layers in docs/internals/contributing.md. FolderCyclesSpec checks the directories within each project.</summary>
 public sealed class ArchitectureSpec
 {
     private static readonly Dictionary<string, string[]> Allowed = new()
@@ -90,7 +90,7 @@ public sealed class ArchitectureSpec
     public void Downs_nodes_in_one_place() =>
         Assert.Equal(["Dcron.Actors/Nodes/NodeRemoval.cs"], FindInAkkaCode(@"(?<!Status)\.Down\b"));
 
-    /// <summary>The path in src of each match, in the files that use Akka.</summary>
+    /// <summary>Searches the files that use Akka, and returns each match's file path relative to src.</summary>
     private static IEnumerable<string> FindInAkkaCode(string pattern) =>
         from file in SourceTree.FilesIn("src")
         let text = File.ReadAllText(file)
@@ -98,7 +98,7 @@ public sealed class ArchitectureSpec
         from match in Regex.Matches(text, pattern, RegexOptions.None, TimeSpan.FromSeconds(10))
         select Path.GetRelativePath(Repository.PathOf("src"), file).Replace('\\', '/');
 
-    /// <summary>Files of a folder of src that name this in a using, as paths in it.</summary>
+    /// <summary>Files in a directory of src that import the namespace. Paths are relative to that directory.</summary>
     private static IEnumerable<string> UsersOf(string what, string folder)
     {
         var path = Path.Combine(Repository.Root, "src", folder);

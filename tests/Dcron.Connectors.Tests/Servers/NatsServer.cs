@@ -5,7 +5,7 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>Debian's nats-server, with JetStream. <c>clerk</c> may publish anywhere but on <c>forbidden</c>; <c>writer</c> may not subscribe.</summary>
+/// <summary>Debian's nats-server with JetStream. User <c>clerk</c> may not publish to <c>forbidden</c>, and user <c>writer</c> may not subscribe.</summary>
 public sealed class NatsServer : IAsyncLifetime
 {
     public const string Program = "/usr/sbin/nats-server", Listens = @"(?<=client connections on )\S+";
@@ -39,7 +39,7 @@ public sealed class NatsServer : IAsyncLifetime
         });
     }
 
-    /// <summary>The first message on the subject, once <paramref name="publish"/> has run.</summary>
+    /// <summary>Subscribes to the subject, runs <paramref name="publish"/> and returns the first message.</summary>
     public async Task<NatsMsg<byte[]>> HearAsync(string subject, Func<Task> publish)
     {
         await using var subscription = await reader!.SubscribeCoreAsync<byte[]>(subject);

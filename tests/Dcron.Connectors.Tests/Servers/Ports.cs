@@ -5,7 +5,7 @@ namespace Dcron.Connectors.Tests.Servers;
 
 internal static class Ports
 {
-    /// <summary>One that refuses connections until it is told to listen, and that nobody else gets meanwhile.</summary>
+    /// <summary>Reserves a port, which refuses connections until the socket starts listening.</summary>
     public static Socket Closed()
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -5,7 +5,7 @@ using RabbitMQ.Client;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>Debian's rabbitmq-server with an epmd of its own; all their ports are on loopback.</summary>
+/// <summary>Debian's rabbitmq-server with its own epmd. Both listen only on loopback.</summary>
 public sealed class RabbitMqServer : IAsyncLifetime
 {
     private readonly ServerFolder folder = new();
@@ -23,7 +23,7 @@ public sealed class RabbitMqServer : IAsyncLifetime
         var epmd = FreePorts.Next().ToString();
         folder.Start("epmd", ["-d", "-address", "127.0.0.1", "-port", epmd]);
         await folder.SaysAsync("epmd running");
-        // In Erlang's terms, which spares it the translation of the other format.
+        // The Erlang term format saves RabbitMQ from translating rabbitmq.conf at startup.
         var config = folder.Write("rabbitmq.config", $$"""
             [{rabbit, [
               {tcp_listeners, [{"127.0.0.1", {{Address.Split(':')[1]}} }]}, {ssl_listeners, [{"127.0.0.1", {{TlsAddress.Split(':')[1]}} }]},
@@ -31,7 +31,7 @@ public sealed class RabbitMqServer : IAsyncLifetime
               {default_user, <<"clerk">>}, {default_pass, <<"{{Attempt.Password}}">>},
               {handshake_timeout, 300000}, {ssl_handshake_timeout, 300000}, {disk_free_limit, 0}]}].
             """);
-        // Not the script of /usr/sbin, which changes to the service's account and folders.
+        // Avoids the wrapper in /usr/sbin, which switches to the service account and its directories.
         folder.Start(
             "/usr/lib/rabbitmq/bin/rabbitmq-server", [],
             ("HOME", folder.Root), ("ERL_EPMD_ADDRESS", "127.0.0.1"), ("ERL_EPMD_PORT", epmd),

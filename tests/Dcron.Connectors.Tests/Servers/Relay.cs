@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>Stands between one client and a server, until the client sends a certain text: that and all after it never arrives.</summary>
+/// <summary>A TCP proxy for one client. It stops forwarding the client's data once that data contains a trigger text.</summary>
 internal sealed class Relay : IAsyncDisposable
 {
     private readonly Socket listener = Ports.Closed();
@@ -12,7 +12,7 @@ internal sealed class Relay : IAsyncDisposable
     private readonly Task relaying;
     private volatile bool holds;
 
-    /// <param name="answer">What the client is told instead.</param>
+    /// <param name="answer">Sent to the client for each chunk of data that is dropped.</param>
     public Relay(string server, string text, string answer = "")
     {
         listener.Listen();

@@ -7,7 +7,7 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>A temporary folder with a certificate for 127.0.0.1, and the processes that run in it.</summary>
+/// <summary>A temporary directory with a certificate for 127.0.0.1, and the server processes that run in it.</summary>
 internal sealed class ServerFolder : IDisposable
 {
     private readonly List<Process> processes = [];
@@ -50,7 +50,7 @@ internal sealed class ServerFolder : IDisposable
         process.BeginErrorReadLine();
     }
 
-    /// <summary>Waits for the log to match, and gives what did.</summary>
+    /// <summary>Waits until the log matches the pattern, and returns the match.</summary>
     public async Task<string> SaysAsync(string pattern)
     {
         var wanted = new Regex(pattern, RegexOptions.None, Patience);

@@ -8,7 +8,7 @@ using static Dcron.Core.Tests.Alerts.AlertStory;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>Thresholds, flap damping, reminders, and the ways in which an alert begins and ends for a channel.</summary>
+/// <summary>Thresholds, flap damping, reminders, and when a channel sees an alert fire and resolve.</summary>
 public sealed class AlertLifecycleSpec
 {
     [Theory]
@@ -33,7 +33,7 @@ public sealed class AlertLifecycleSpec
         story.Job = story.Job! with { IsPaused = true, AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.ByFailureGuard } };
         story.Play(".S");
 
-        // An operator's pause takes its place.
+        // An operator's pause replaces the automatic one.
         story.Job = story.Job with { AutomaticPause = null };
         story.Play(".");
         story.Job = story.Job with { IsPaused = false };

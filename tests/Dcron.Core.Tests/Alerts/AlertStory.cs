@@ -7,7 +7,7 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>One job, a clock in minutes, and what its channels receive.</summary>
+/// <summary>Simulates alerting for one job, minute by minute, and records the messages that its channels receive.</summary>
 internal sealed class AlertStory(params AlertChannel[] channels)
 {
     private static readonly HashSet<string> NoneUnderWay = [];
@@ -18,14 +18,14 @@ internal sealed class AlertStory(params AlertChannel[] channels)
 
     public AlertPolicy Policy { get; set; } = new([.. channels], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
 
-    /// <summary>Null: it was deleted.</summary>
+    /// <summary>Null if the job was deleted.</summary>
     public JobAlertFacts? Job { get; set; } = new(Story.Definition("* * * * *"), Story.Noon, Story.Noon, []);
 
     public DateTimeOffset Now { get; private set; } = Story.Noon;
 
     public List<AlertMessage> Messages { get; } = [];
 
-    /// <summary>Each as <c>minute channel: title</c>.</summary>
+    /// <summary>The sent messages, each formatted as <c>minute channel: title</c>.</summary>
     public IEnumerable<string> Sent =>
         Messages.Select(message => $"{(message.Delivery.ChangedAt - Story.Noon).TotalMinutes} {message.Delivery.Channel}: {message.Delivery.Title}");
 
@@ -37,7 +37,7 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         return this;
     }
 
-    /// <summary>One minute for each letter: a run that Failed, Succeeded or was Killed, or a dot for none.</summary>
+    /// <summary>Advances one minute per character: F is a failed run, S a successful one, K a killed one, and a dot no run.</summary>
     public AlertStory Play(string minutes)
     {
         foreach (var letter in minutes)
@@ -61,7 +61,7 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         return Job is not null ? JobIncidents.Judge(Job, watch, Story.Noon, Now) : watch is null ? new AlertEntry() : JobIncidents.Deleted(watch, Now);
     }
 
-    /// <summary>Applies the entry, and then fails over.</summary>
+    /// <summary>Applies the entry, then simulates a failover by rebuilding the state from a snapshot.</summary>
     public void Store(AlertEntry entry)
     {
         State.Apply(entry);

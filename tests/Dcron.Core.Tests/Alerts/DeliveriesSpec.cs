@@ -265,7 +265,7 @@ public sealed class DeliveriesSpec
 
     private void Raise(params Alert[] alerts) => book.Apply(Routing.Route(book, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
 
-    // Each second is a takeover: whatever matters has to be in the book.
+    // Simulates a failover every second, so only persisted state survives.
     private void Until(int last)
     {
         while (second < last)

@@ -15,7 +15,7 @@ public sealed class NotificationSimulationSpec
 {
     private const int Jobs = 30, Flapping = 2, StormSeconds = 600, CalmSeconds = 2100;
 
-    // One interval of the rate limit, and the second in which the simulation sends.
+    // One rate limit interval, plus the one-second step in which the simulation sends.
     private const int Deadline = 61;
 
     private static readonly HashSet<string> NoneUnderWay = [];
@@ -61,7 +61,7 @@ public sealed class NotificationSimulationSpec
 
             if (random.Next(50) == 0) FailOver();
 
-            // After an outage, the retry that was waiting goes first.
+            // After an outage, allow time for the pending retry, which is sent first.
             var countsFrom = upAt == 0 ? 0 : upAt + 300;
             var overdue = failingSince.Where(job => second - new[] { job.Value, countsFrom, silencedUntil.GetValueOrDefault(job.Key) }.Max() > Deadline);
             Assert.Empty(overdue.Select(job => job.Key).Except(firingAtReceiver));

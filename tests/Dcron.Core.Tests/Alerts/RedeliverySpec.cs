@@ -5,7 +5,7 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>What a pager gets after it was down, has rejected notifications, or has closed a summary. The scheduler fails over every second.</summary>
+/// <summary>Messages that a pager receives after an outage, after rejecting notifications, or after a summary is resolved. The scheduler fails over every second.</summary>
 public sealed class RedeliverySpec
 {
     private static readonly HashSet<string> NoneUnderWay = [];

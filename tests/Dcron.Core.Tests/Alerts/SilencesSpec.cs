@@ -117,7 +117,7 @@ public sealed class SilencesSpec
 
         int Fill(string? team) => Enumerable.Range(0, Silence.MaxActive).Count(i =>
         {
-            // Each by a token of its own.
+            // Each silence is created with a different token.
             ImmutableArray<JobLabel> scope = team is null ? [] : [new("team", team)];
             var silence = For(story, minutes: 9) with { Id = $"{team}{i}", Subject = $"{team}{i}", Labels = scope };
             var (entry, answer) = AlertControls.Decide(story.State, new AddSilence(silence) { Scope = scope }, story.Now);
