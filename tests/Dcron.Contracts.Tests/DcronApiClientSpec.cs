@@ -24,7 +24,7 @@ public sealed class DcronApiClientSpec
     [Theory]
     [InlineData("münchen")]
     [InlineData("a\r\nX-Other: b")]
-    public async Task Refuses_an_idempotency_key_that_is_no_header_value(string key)
+    public async Task Rejects_an_idempotency_key_that_is_not_a_valid_header_value(string key)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, "{}"));
         using var client = new DcronApiClient(new Uri(server.Url));
@@ -38,7 +38,7 @@ public sealed class DcronApiClientSpec
     [InlineData(400, ApiError.Refused)]
     [InlineData(401, ApiError.NoCredentials)]
     [InlineData(503, ApiError.Unavailable)]
-    public async Task Throws_the_status_the_type_and_every_field_of_a_problem(int status, ApiError error)
+    public async Task The_exception_carries_the_status_type_and_field_errors_of_a_problem(int status, ApiError error)
     {
         var type = ProblemKind.InvalidDocument.Type;
         await using var server = await FakeServer.StartAsync(_ => (status, $$$"""{"type":"{{{type}}}","title":"No","errors":{"work":["is missing"]}}"""));

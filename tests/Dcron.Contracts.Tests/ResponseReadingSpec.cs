@@ -12,7 +12,7 @@ public sealed class ResponseReadingSpec
         .Where(type => type is { IsAbstract: false, IsGenericType: false } && type.Namespace == typeof(ApiJson).Namespace)];
 
     [Fact]
-    public void A_missing_member_is_never_null_unless_it_is_declared_so()
+    public void A_missing_member_is_null_only_if_declared_nullable()
     {
         var nullability = new NullabilityInfoContext();
 
@@ -27,7 +27,7 @@ public sealed class ResponseReadingSpec
     }
 
     [Fact]
-    public void A_job_keeps_its_document_and_words_of_a_later_release()
+    public void A_job_keeps_unknown_fields_and_values_from_a_newer_release()
     {
         var job = Read<JobResponse>("""{"name": "backup", "newField": {"a": 1}, "revision": 3, "state": "hibernating", "recent": ["Evicted"]}""");
 
@@ -48,7 +48,7 @@ public sealed class ResponseReadingSpec
 
     // The sample sets every member, so this fails if the reader does not support a member's type.
     [Fact]
-    public void What_the_server_writes_is_read_back_unchanged() => Assert.All(Records, type =>
+    public void Every_response_type_round_trips() => Assert.All(Records, type =>
     {
         var written = JsonSerializer.Serialize(Read(type, SampleOf(type).ToJsonString()), type, ApiJson.Writer<JobResponse>().Options);
 
@@ -64,7 +64,7 @@ public sealed class ResponseReadingSpec
     [InlineData("""{"warnings": {}}""")]
     [InlineData("""{"paused": true}""")]
     [InlineData("""{"open": [{"environment": []}]}""")]
-    public void A_value_of_another_type_is_refused(string json) => Assert.Throws<JsonException>(() => Read<JobResponse>(json));
+    public void A_value_of_the_wrong_type_is_rejected(string json) => Assert.Throws<JsonException>(() => Read<JobResponse>(json));
 
     private static JsonNode SampleOf(Type declared) => (Nullable.GetUnderlyingType(declared) ?? declared) switch
     {

@@ -30,7 +30,7 @@ public sealed class ArchitectureSpec
             select Path.GetFileNameWithoutExtension(file)];
 
     [Theory, MemberData(nameof(Projects))]
-    public void Refers_only_to_the_projects_it_may(string project)
+    public void A_project_references_only_the_allowed_projects(string project)
     {
         Assert.True(Allowed.TryGetValue(project, out var allowed), $"{project} is a new project: list it here and in docs/internals/contributing.md.");
 
@@ -44,7 +44,7 @@ public sealed class ArchitectureSpec
     [InlineData("Dcron.Runners")]
     [InlineData("Dcron.Connectors")]
     [InlineData("Dcron.Cli")]
-    public void Keeps_Akka_out(string project) =>
+    public void Projects_outside_the_actor_layers_do_not_reference_Akka(string project) =>
         Assert.DoesNotContain(References(project, "PackageReference"), package => package.StartsWith("Akka", StringComparison.Ordinal));
 
     [Theory, MemberData(nameof(Projects))]
@@ -57,7 +57,7 @@ public sealed class ArchitectureSpec
         References(project, "FrameworkReference").Any() || Project(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk");
 
     [Fact]
-    public void Keeps_the_host_thin() => Assert.InRange(
+    public void The_host_project_has_at_most_10000_lines() => Assert.InRange(
         SourceTree.FilesIn(Path.Combine(Repository.Root, "src", "Dcron.Node")).Sum(file => File.ReadLines(file).Count()), 1, 10_000);
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class ArchitectureSpec
         Assert.All(UsersOf(what, "Dcron.Actors"), user => Assert.Matches(folders, user));
 
     [Fact]
-    public void Keeps_Akka_internals_in_one_folder() => Assert.All(
+    public void Keeps_Akka_internals_in_one_directory() => Assert.All(
         FindInAkkaCode(@"MinimalActorRef|ActorRefWithCell|ActorCell|IInternalActorRef|\(IRemoteActorRefProvider\)|BindingFlags|Akka\.[\w.]*Internal|""\$a"""),
         file => Assert.StartsWith("Dcron.Actors/AkkaInternals/", file, StringComparison.Ordinal));
 
@@ -84,7 +84,7 @@ public sealed class ArchitectureSpec
     [InlineData("Dcron.Node", "MudBlazor")]
     [InlineData("Akka.Persistence.Etcd/Client", "Akka.Persistence.Etcd.Journal")]
     [InlineData("Akka.Persistence.Etcd/Journal", "Akka.Persistence.Etcd.Snapshot")]
-    public void Does_not_know(string folder, string what) => Assert.Empty(UsersOf(what, folder));
+    public void A_directory_does_not_import_a_forbidden_namespace(string folder, string what) => Assert.Empty(UsersOf(what, folder));
 
     [Fact]
     public void Downs_nodes_in_one_place() =>

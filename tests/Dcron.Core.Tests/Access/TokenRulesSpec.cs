@@ -22,7 +22,7 @@ public sealed class TokenRulesSpec
     [InlineData(Role.Viewer, null, 1, TokenFault.Denied)]
     [InlineData(Role.Viewer, "web", 91, TokenFault.Denied)]
     [InlineData(Role.Viewer, "web", null, TokenFault.Denied)]
-    public void Nobody_makes_more_than_they_have(Role role, string? team, int? days, TokenFault fault)
+    public void A_new_token_cannot_exceed_the_role_scope_or_lifetime_limit(Role role, string? team, int? days, TokenFault fault)
     {
         var wish = new TokenRequest("ci", role, team is null ? [] : [new("team", team)], days * TimeSpan.FromDays(1));
 
@@ -30,7 +30,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void What_is_made_with_a_token_ends_with_it_also_by_way_of_a_session()
+    public void Derived_tokens_and_sessions_expire_and_are_revoked_with_their_parent()
     {
         var found = Make(Root, "found").Tokens[0];
         now += TimeSpan.FromDays(29.75);
@@ -44,7 +44,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void What_is_made_after_a_login_or_by_a_certificate_ends_with_that()
+    public void A_token_expires_with_the_login_or_certificate_that_created_it()
     {
         var login = Do(new TokenCommand.Begin(Ada, "login", "hash", TokenUse.Cli)).Tokens[0];
         var (child, end) = (Make(login.Caller, "child").Tokens[0], now.AddDays(1));
@@ -54,7 +54,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void A_token_ends_nothing_of_its_maker()
+    public void A_token_cannot_end_its_parent_siblings_or_the_session_of_its_creator()
     {
         var (session, parent) = (Begin(Ada), Make(Ada, "parent").Tokens[0]);
         var (child, sibling) = (Make(parent.Caller, "child").Tokens[0], Make(parent.Caller, "sibling").Tokens[0]);
@@ -66,7 +66,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void What_an_administrator_makes_outlives_their_token()
+    public void A_token_created_by_an_administrator_outlives_the_administrator_token()
     {
         var first = Do(new TokenCommand.Adopt("first", "hash")).Tokens[0];
         var next = Make(first.Caller, "next").Tokens[0];
@@ -77,7 +77,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void Only_own_tokens_are_listed_and_revoked_and_none_that_may_do_more()
+    public void Callers_manage_only_their_own_tokens_without_greater_privileges()
     {
         Make(Root, "ada");
         Make(Ada, "runner", Role.Operator);
@@ -89,7 +89,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void What_has_ended_is_forgotten_but_a_file_brings_no_token_back()
+    public void Expired_tokens_are_purged_but_a_revoked_file_token_stays_revoked()
     {
         Do(new TokenCommand.Adopt("first", "hash"));
         Do(new TokenCommand.Revoke(Root, "first"));
@@ -103,7 +103,7 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
-    public void Nobody_uses_up_the_room_of_all()
+    public void Limits_the_tokens_and_sessions_of_each_user()
     {
         var by = Ada;
         for (var i = 0; i < TokenRules.MaxOfOne; i++) by = Make(by, $"ci{i}").Tokens[0].Caller;
@@ -119,7 +119,7 @@ public sealed class TokenRulesSpec
     [InlineData("""{"name": "a b", "role": "admin", "for": "0s", "label": {}}""", "for label name role")]
     [InlineData("""{"name": "ci", "role": "4", "labels": ["team=web"]}""", "labels role")]
     [InlineData("""{"name": "ci", "role": "viewer", "labels": {"team": null}}""", "labels")]
-    public void A_wish_is_read_with_all_its_problems(string json, string fields)
+    public void Reading_a_token_request_reports_all_its_problems(string json, string fields)
     {
         var wish = TokenRequest.Read(JsonElement.Parse(json), out var problems);
 

@@ -19,7 +19,7 @@ public sealed class AlertLifecycleSpec
     [InlineData(null, 3, "FSFSFSSSS", "1 c: j failed", "9 c: j recovered")]
     [InlineData(null, 3, "FS...F", "1 c: j failed", "5 c: j recovered", "6 c: j failed")]
     [InlineData(2, 2, "FFSFS..F", "2 c: j failed", "7 c: j recovered")]
-    public void A_threshold_delays_the_alert_and_damping_its_recovery(int? afterFailures, int keepMinutes, string runs, params string[] sent)
+    public void A_threshold_delays_the_alert_and_damping_delays_its_recovery(int? afterFailures, int keepMinutes, string runs, params string[] sent)
     {
         var alerts = new AlertOptions { AfterFailures = afterFailures, KeepFiringFor = TimeSpan.FromMinutes(keepMinutes) };
 
@@ -27,7 +27,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void An_automatic_pause_fires_until_the_job_is_resumed_whatever_succeeds_meanwhile()
+    public void An_automatic_pause_alert_fires_until_resume_even_after_a_success()
     {
         var story = new AlertStory(Channel("c")).Play("F");
         story.Job = story.Job! with { IsPaused = true, AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.ByFailureGuard } };
@@ -81,7 +81,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void A_job_that_flaps_faster_than_the_group_wait_is_notified_once_and_resolved_when_it_settles()
+    public void Flapping_faster_than_the_group_wait_sends_one_alert_and_one_recovery()
     {
         var story = new AlertStory(AlertStory.Channel("mail"));
         story.Policy = story.Policy with { GroupWait = TimeSpan.FromMinutes(3) };
@@ -92,7 +92,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void Each_channel_is_reminded_at_its_own_interval_and_the_history_lists_the_alert_once()
+    public void Each_channel_has_its_own_reminder_interval_and_history_omits_reminders()
     {
         var story = new AlertStory(Channel("mail"), Channel("pager", repeat: 3)).Play("FFFFFFFS...");
 
@@ -115,7 +115,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void An_alert_fires_without_a_channel_and_reaches_a_new_one()
+    public void An_alert_fires_without_a_channel_and_reaches_a_channel_added_later()
     {
         var story = new AlertStory().Play("FSF");
         Assert.Single(story.State.Watches["j"].Open);
@@ -172,7 +172,7 @@ public sealed class AlertLifecycleSpec
     [InlineData("*/10 * * * *", 0, 0, 1801, true)]
     [InlineData("*/10 * * * *", 900, 1, 1801, false)]
     [InlineData("@every 1s", 0, 0, 59, false)]
-    public void A_run_is_too_long_at_three_times_the_record_and_five_minutes_more_or_without_one_after_three_due_times(
+    public void A_run_is_too_long_relative_to_its_longest_success_or_schedule(
         string schedule, int longest, int samples, int length, bool isTooLong)
     {
         var durations = new Durations(null, TimeSpan.FromSeconds(longest), samples);
@@ -181,7 +181,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void A_relabelled_job_takes_its_firing_alert_to_the_new_team()
+    public void A_firing_alert_reaches_the_new_team_of_a_relabelled_job()
     {
         var story = new AlertStory(Channel("a") with { Labels = [new("team", "a")] }, Channel("b") with { Labels = [new("team", "b")] });
         story.Edit(job => job with { Labels = job.Labels.SetItem("team", "a") }).Play("F");
@@ -193,7 +193,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void An_earlier_manual_run_that_succeeds_after_a_later_one_has_failed_is_no_recovery()
+    public void A_late_success_of_an_earlier_manual_run_is_not_a_recovery()
     {
         var story = new AlertStory(Channel("c"));
         LastOutcome Manual(int dueAt, Outcome outcome) =>
@@ -208,7 +208,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void The_alert_of_a_problem_outlasts_a_success_and_a_failover_and_ends_with_the_problem()
+    public void A_job_problem_alert_survives_successes_and_failovers_until_the_problem_ends()
     {
         var story = new AlertStory(Channel("c"));
         story.Job = story.Job! with { Problem = new JobProblem(MissReason.NotStarted, "it has not started") };
@@ -220,7 +220,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void What_was_judged_under_a_wrong_clock_hides_no_later_failure()
+    public void An_evaluation_timestamp_in_the_future_does_not_hide_later_failures()
     {
         var story = new AlertStory(Channel("c"));
         story.Store(new AlertEntry { Watches = [new Watch("j", Story.Noon.AddDays(1), [])] });
@@ -229,7 +229,7 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
-    public void A_hung_run_fires_until_it_has_ended_and_the_job_has_succeeded()
+    public void A_hung_run_alert_fires_until_the_run_ends_and_another_succeeds()
     {
         var story = new AlertStory(Channel("c"));
         var hung = ExecutionId.Scheduled(JobId.Of("j"), Story.Noon);

@@ -29,7 +29,7 @@ public sealed class DeliveriesSpec
     private IEnumerable<string> Sent => sent.Select(one => $"{one.Second} {one.Message.Delivery.Title}");
 
     [Fact]
-    public void Routes_by_job_label_owner_and_kind_and_a_recovery_as_its_trouble()
+    public void Routes_alerts_and_their_recoveries_by_job_label_owner_and_kind()
     {
         var failed = Failed("payroll-eu") with { Labels = NoPairs.Add("team", "hr"), Owner = new Owner("HR", "a@example.org, b@example.org") };
         (AlertChannel Channel, bool Job, bool Node)[] rows =
@@ -47,7 +47,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Tells_each_owner_of_their_own_jobs()
+    public void Notifies_each_owner_of_their_own_jobs()
     {
         channel = Plain with { To = ["ops@example.org", "owner"] };
         Raise(Failed("a") with { Owner = new Owner("", "a@example.org") }, Failed("b") with { Owner = new Owner("", "ops@example.org") }, Failed("c"));
@@ -57,7 +57,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Makes_one_message_of_300_jobs_that_fail_for_one_reason()
+    public void Groups_300_failures_with_the_same_cause_into_one_message()
     {
         foreach (var some in Enumerable.Range(0, 300).Chunk(100))
         {
@@ -72,7 +72,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Tries_again_with_the_same_id_and_lets_no_recovery_overtake()
+    public void Retries_with_the_same_id_and_sends_the_recovery_afterwards()
     {
         answer = DeliveryState.Sending;
         Raise(Failed("a"), Over(Failed("a")));
@@ -87,7 +87,7 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(DeliveryState.Sending, 6)]
     [InlineData(DeliveryState.Failed, 1)]
-    public void Gives_up_visibly(DeliveryState said, int tries)
+    public void Lists_an_abandoned_delivery_as_failed_with_its_tries(DeliveryState said, int tries)
     {
         answer = said;
         Raise(Failed("a"));
@@ -97,7 +97,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Holds_all_in_quiet_hours_and_leaves_room_beside_a_job_that_flaps()
+    public void Quiet_hours_hold_all_alerts_and_a_flapping_job_displaces_no_others()
     {
         channel = Plain with { Quiet = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
         Raise(Failed("first"));
@@ -111,7 +111,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Gathers_what_is_beyond_the_rate_and_loses_none_of_it()
+    public void Batches_alerts_beyond_the_rate_limit_and_loses_none()
     {
         for (var i = 0; i < 30; i++)
         {
@@ -126,7 +126,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Sends_each_alert_by_itself_where_it_is_not_to_group()
+    public void Sends_each_alert_separately_when_grouping_is_off()
     {
         channel = Plain with { Groups = false };
         Raise(Failed("a"), Failed("b"));
@@ -169,7 +169,7 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(true, "5 a is late; 15 a failed; 35 a recovered")]
     [InlineData(false, "5 a is late; 25 a is starting on time again")]
-    public void Resolves_a_job_only_when_none_of_the_channels_alerts_is_firing(bool getsFailures, string expected)
+    public void Resolves_a_job_only_when_no_alert_routed_to_the_channel_is_firing(bool getsFailures, string expected)
     {
         channel = Plain with { Kinds = getsFailures ? [] : [AlertKind.Late] };
         var (failed, late) = (Failed("a"), Failed("a") with { Kind = AlertKind.Late });
@@ -184,7 +184,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Waits_as_long_as_the_receiver_asks()
+    public void Honours_the_Retry_After_of_the_receiver()
     {
         (answer, retryAfter) = (DeliveryState.Sending, TimeSpan.FromSeconds(30));
         Raise(Failed("a"));
@@ -196,7 +196,7 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Retries_a_deferred_recipient_alone_unless_it_accepted_later_news(bool recovers)
+    public void Retries_only_the_deferred_recipient_unless_it_accepted_a_newer_update(bool recovers)
     {
         channel = Plain with { To = ["ok@example.org", "slow@example.org"] };
         (deferred, refused) = (["slow@example.org"], "slow@example.org");
@@ -220,7 +220,7 @@ public sealed class DeliveriesSpec
         Assert.Equal(cause, AlertWords.WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true).Cause);
 
     [Fact]
-    public void Sends_a_letter_once_at_its_time_and_one_for_all_that_were_missed()
+    public void Sends_a_digest_on_schedule_and_only_one_for_all_missed_times()
     {
         channel = Plain with { Letter = ScheduleParser.Parse("1 12 * * *", null, JobId.Of("letter")) };
         Raise(Failed("a"));
@@ -232,7 +232,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Tells_of_a_node_that_stays_away_and_was_not_drained()
+    public void Alerts_for_a_node_that_stays_down_unless_it_was_drained()
     {
         var troubles = new ClusterIncidents();
         var (a, b, c) = (Node("a"), Node("b"), Node("c"));

@@ -24,7 +24,7 @@ public sealed class JobIncidentsSpec
     [InlineData("TimedOut Cancelled Failed", "failed")]
     [InlineData("Lost Failed Succeeded Failed", "lost failed recovered failed")]
     [InlineData("Failed Succeeded Succeeded Succeeded Succeeded Succeeded Succeeded", "failed recovered")]
-    public void Tells_changes_and_no_other_run_however_seldom_it_looks(string outcomes, string kinds)
+    public void Alerts_only_on_outcome_changes_regardless_of_the_evaluation_frequency(string outcomes, string kinds)
     {
         foreach (var often in new[] { true, false })
         {
@@ -44,7 +44,7 @@ public sealed class JobIncidentsSpec
     }
 
     [Fact]
-    public void Tells_a_failure_after_its_last_retry_also_when_the_news_of_it_was_lost()
+    public void Alerts_after_the_last_retry_even_if_the_failure_event_was_lost()
     {
         var story = Story.Of(Story.Definition("@manually") with { Retry = RetryPolicy.None with { Attempts = 2 } });
         story.At(1).Run("m1");
@@ -74,7 +74,7 @@ public sealed class JobIncidentsSpec
     }
 
     [Fact]
-    public void A_manual_run_of_one_branch_raises_nothing_for_the_job_that_joins_two()
+    public void A_manual_run_of_one_branch_raises_no_alert_for_the_join_job()
     {
         var job = Expecting("@manually", Expectations.None);
         const string Reason = "after: 'top' has no part in this run, so 'j' did not run";
@@ -86,7 +86,7 @@ public sealed class JobIncidentsSpec
     }
 
     [Fact]
-    public void Tells_what_a_broken_chain_skips_but_no_handler_that_had_nothing_to_do()
+    public void Alerts_for_skipped_dependent_jobs_but_not_for_unneeded_failure_handlers()
     {
         var chain = new Chain();
         chain.Put("a", "@manually");
@@ -107,7 +107,7 @@ public sealed class JobIncidentsSpec
     [InlineData("0 13 * * *", 3650, false, "no-node")]
     [InlineData("0 13 * * *", 5 * 3600, true, "skipped")]
     [InlineData("*/10 * * * *", 3300, true, "")]
-    public void Tells_due_times_that_had_no_node_or_were_missed_unless_one_catches_up(string schedule, int seconds, bool hasNode, string kinds)
+    public void Alerts_for_unplaced_or_missed_due_times_unless_one_catches_up(string schedule, int seconds, bool hasNode, string kinds)
     {
         var story = Story.Of(schedule);
         if (!hasNode) story.Nodes = [];
@@ -125,7 +125,7 @@ public sealed class JobIncidentsSpec
     [InlineData("usual", "usual", "100 90 900 110 100 190 250 100", "too-long recovered")]
     [InlineData("usual", "usual", "100 90 110 100 100 5 95", "too-short recovered")]
     [InlineData("usual", "usual", "2 2 2 2 2 20 0", "")]
-    public void Holds_lengths_against_a_number_or_what_is_usual(string? most, string? least, string seconds, string kinds)
+    public void Compares_run_durations_with_a_fixed_or_usual_limit(string? most, string? least, string seconds, string kinds)
     {
         var job = Expecting("@hourly", new Expectations { RunsAtMost = Bound(most), RunsAtLeast = Bound(least) });
         foreach (var (i, length) in seconds.Split(' ').Select(int.Parse).Index())
@@ -140,7 +140,7 @@ public sealed class JobIncidentsSpec
     }
 
     [Fact]
-    public void Tells_late_and_too_long_while_the_run_is_open()
+    public void Raises_late_and_too_long_alerts_before_the_run_ends()
     {
         var job = Expecting("@hourly", new Expectations { StartsWithin = TimeSpan.FromMinutes(1), RunsAtMost = new(TimeSpan.FromMinutes(5)) });
         (int Hour, int? Delay, int? Length, int At, string Kinds)[] steps =
@@ -161,7 +161,7 @@ public sealed class JobIncidentsSpec
     [InlineData("0 2 * * *", 18, "overdue recovered")]
     [InlineData("0 2 * * *", 99, "overdue")]
     [InlineData("0 2 * * SUN", 99, "")]
-    public void Expects_the_end_of_a_chain_by_its_time_on_days_when_its_head_is_due(string head, int doneAtHour, string kinds)
+    public void A_dependent_job_deadline_applies_only_on_days_its_upstream_is_due(string head, int doneAtHour, string kinds)
     {
         var parent = new JobAlertFacts(Story.Definition(head) with { Name = JobId.Of("head") }, Noon, Noon, []);
         var job = new JobAlertFacts(Story.After(AfterOn.Success, AfterJoin.All, "head") with { Expect = BySix }, Noon, Noon, []);
@@ -204,7 +204,7 @@ public sealed class JobIncidentsSpec
     [Theory]
     [InlineData(Outcome.Succeeded, "")]
     [InlineData(null, "overdue")]
-    public void After_an_edit_only_a_run_that_was_due_is_owed(Outcome? outcome, string kinds)
+    public void After_an_edit_only_a_run_that_was_due_can_be_overdue(Outcome? outcome, string kinds)
     {
         var (due, deadline) = (Noon.AddHours(14), Noon.AddHours(17));
         var job = Expecting("0 3 * * *", BySix) with { UpdatedAt = Noon.AddHours(16), OpenDueTimes = outcome is null ? [due] : [] };
@@ -219,7 +219,7 @@ public sealed class JobIncidentsSpec
     [InlineData("0 2 * * *", "03:00", 3600)]
     [InlineData("50 59 1 * * *", "02:45", 2710)]
     [InlineData("0 22 * * *", "06:00", 7 * 3600)]
-    public void A_deadline_that_the_clock_skips_keeps_its_distance_from_the_due_time(string schedule, string doneBy, int seconds)
+    public void A_deadline_in_a_DST_gap_keeps_its_offset_from_the_due_time(string schedule, string doneBy, int seconds)
     {
         Assert.True(DayTime.TryParse(doneBy, out var time));
         var job = InBerlin(schedule, new Expectations { DoneBy = time });
@@ -231,7 +231,7 @@ public sealed class JobIncidentsSpec
     }
 
     [Fact]
-    public void A_dependent_job_has_the_time_zone_on_which_its_scheduled_upstream_jobs_agree()
+    public void A_dependent_job_inherits_the_common_time_zone_of_its_upstream_jobs()
     {
         var step = new JobAlertFacts(Story.After(AfterOn.Success, AfterJoin.All, "head") with { Expect = BySix with { TimeZone = null } }, Noon, Noon, []);
         var head = InBerlin("0 2 * * *", Expectations.None);
@@ -242,7 +242,7 @@ public sealed class JobIncidentsSpec
     }
 
     [Fact]
-    public void Expects_nothing_of_a_paused_job_and_forgets_what_is_expected_no_more()
+    public void A_paused_job_is_never_overdue_and_removing_the_SLA_closes_its_alert()
     {
         var (job, deadline) = (Expecting("0 2 * * *", BySix), Noon.AddHours(17));
         Assert.Null(ExpectationRules.Owed(job with { IsPaused = true }, deadline, new Dictionary<JobId, JobAlertFacts>()));

@@ -32,7 +32,7 @@ public sealed class NotificationSimulationSpec
 
     [Theory]
     [MemberData(nameof(Scenarios))]
-    public void Every_lasting_problem_is_notified_in_time_and_the_last_message_is_true(string type, bool groups, int seed)
+    public void Notifies_every_lasting_failure_in_time_and_ends_with_the_true_state(string type, bool groups, int seed)
     {
         var random = new Random(seed);
         var channel = new AlertChannel("c", type, 60) { Groups = groups, Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0) };

@@ -32,7 +32,7 @@ public sealed class RedeliverySpec
     }
 
     [Fact]
-    public void Rejected_notifications_that_are_still_true_are_sent_once_the_receiver_works()
+    public void Rejected_notifications_that_still_apply_are_resent_once_the_receiver_works()
     {
         Fail("old", "again").Wait(5);
         answer = _ => DeliveryState.Failed;

@@ -17,7 +17,7 @@ public sealed class SilencesSpec
     [InlineData("", "FFS...")]
     [InlineData("F", "S", "1 c: j failed", "2 c: j recovered")]
     [InlineData("F", ".....", "1 c: j failed", "5 c: Reminder: j failed")]
-    public void A_silence_holds_back_alerts_and_reminders_but_no_recovery_that_is_owed(string before, string during, params string[] sent)
+    public void A_silence_mutes_alerts_and_reminders_but_not_recoveries_of_notified_alerts(string before, string during, params string[] sent)
     {
         var story = new AlertStory(Channel("c", repeat: 3)).Play(before);
         story.Store(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 4)), story.Now).Entry);
@@ -94,10 +94,10 @@ public sealed class SilencesSpec
     [InlineData(""" "job": "a" """, "did you mean 'jobs'?")]
     [InlineData(""" "jobs": ["a"], "nodes": ["b"] """, "cannot be combined")]
     [InlineData(""" "kinds": ["no-scheduler"] """, "must be among failed")]
-    public void A_wrong_request_is_refused_with_its_cause(string filters, string cause) => Assert.Contains(cause, string.Join('\n', Read(filters).Problems));
+    public void An_invalid_silence_is_rejected_with_the_cause(string filters, string cause) => Assert.Contains(cause, string.Join('\n', Read(filters).Problems));
 
     [Fact]
-    public void The_length_and_the_number_of_silences_are_limited()
+    public void The_duration_and_the_number_of_silences_are_limited()
     {
         var story = new AlertStory();
         Assert.Single(For(story, minutes: 91 * 1440).Problems());
@@ -109,7 +109,7 @@ public sealed class SilencesSpec
     }
 
     [Fact]
-    public void No_team_can_take_all_silences()
+    public void No_team_can_exhaust_the_silence_limit()
     {
         var story = new AlertStory();
 

@@ -34,7 +34,7 @@ public sealed class CalendarDocumentSpec
         };
 
     [Fact]
-    public void Reads_what_it_wrote_as_the_same_calendar() => Calendar.Seeded().Sample(calendar =>
+    public void A_calendar_round_trips_through_json() => Calendar.Seeded().Sample(calendar =>
     {
         var text = CalendarDocument.ToJson(calendar);
         Assert.Equal(calendar, Read(text));
@@ -42,7 +42,7 @@ public sealed class CalendarDocumentSpec
     });
 
     [Fact]
-    public void Reads_dates_of_one_year_and_of_every_year()
+    public void Reads_single_and_yearly_dates()
     {
         var calendar = Read("""{"name": "c", "dates": ["2026-12-25", "02-29", "01-01"], "weekly": ["sun", "sat"]}""");
 
@@ -73,7 +73,7 @@ public sealed class CalendarDocumentSpec
     [InlineData("""{"name": "c", "blackout": true, "appliesTo": {}}""", "appliesTo.labels: is missing")]
     [InlineData("""{"name": "c", "version": 3}""", "version: is not a known field; it is read-only")]
     [InlineData("""[]""", "must be an object")]
-    public void Names_what_is_wrong(string text, string problem)
+    public void Reports_the_field_and_problem_of_an_invalid_calendar(string text, string problem)
     {
         Assert.False(CalendarDocument.TryRead(JsonElement.Parse(text), null, out _, out var problems));
 
@@ -81,7 +81,7 @@ public sealed class CalendarDocumentSpec
     }
 
     [Fact]
-    public void Refuses_more_dates_than_a_calendar_holds_and_answers_briefly()
+    public void Rejects_too_many_dates_and_caps_the_number_of_problems()
     {
         var many = string.Join(',', Enumerable.Repeat("\"2026-01-01\"", CalendarDefinition.MaxDates + 1));
         Assert.False(CalendarDocument.TryRead(JsonElement.Parse($$"""{"name": "c", "dates": [{{many}}]}"""), null, out _, out var problems));
@@ -93,7 +93,7 @@ public sealed class CalendarDocumentSpec
     }
 
     [Fact]
-    public void Takes_the_name_from_the_address_and_refuses_another()
+    public void Takes_the_name_from_the_URL_and_rejects_a_different_one()
     {
         Assert.True(CalendarDocument.TryRead(JsonElement.Parse("{}"), CalendarId.Of("c"), out var calendar, out _));
         Assert.Equal(CalendarId.Of("c"), calendar.Name);
