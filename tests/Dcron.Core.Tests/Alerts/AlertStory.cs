@@ -58,7 +58,9 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     public AlertEntry Evaluate()
     {
         var watch = State.Watches.GetValueOrDefault("j");
-        return Job is not null ? JobIncidents.Judge(Job, watch, Story.Noon, Now) : watch is null ? new AlertEntry() : JobIncidents.Deleted(watch, Now);
+        if (Job is not null) return JobIncidents.Judge(Job, watch, Story.Noon, Now);
+
+        return watch is null ? new AlertEntry() : JobIncidents.Deleted(watch, Now);
     }
 
     /// <summary>Applies the entry, then simulates a failover by rebuilding the state from a snapshot.</summary>
