@@ -36,7 +36,7 @@ public sealed class JobWarningsSpec
         Assert.Equal(["after: job 'extract' does not exist yet", "after: job 'stock' does not exist yet"], warnings);
     }
 
-    // name:status:tags, where 'api' is a node that runs no work.
+    // Parses name:status:tags. The status 'api' means a node without the executor role.
     private static NodeView Node(string text)
     {
         var parts = text.Split(':');

@@ -251,7 +251,7 @@ public sealed class JoinsSpec
         Assert.Equal(2, Skips(story).Count());
     }
 
-    /// <summary>Whatever order and repetitions the ends come in: each due time runs or is skipped, and runs at most once.</summary>
+    /// <summary>Each due time runs at most once or is skipped, even if upstream results are reordered or duplicated.</summary>
     [Fact]
     public void Settles_each_due_time_exactly_once_in_any_order()
     {
@@ -263,7 +263,7 @@ public sealed class JoinsSpec
             var numbers = new long[3];
             foreach (var (parent, due, outcome) in ends)
             {
-                // Said again, an end keeps its number.
+                // A redelivered result keeps its sequence number.
                 if (!told.TryGetValue((parent, due), out var said)) told[(parent, due)] = said = (++numbers[parent], (Outcome)outcome);
                 story.Hears($"p{parent}", due, said.Outcome, said.Number);
             }

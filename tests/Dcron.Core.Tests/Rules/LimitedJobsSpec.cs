@@ -5,7 +5,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>A job under a limit, from its due time to its node.</summary>
+/// <summary>Planning and placement of a job under a concurrency limit.</summary>
 public sealed class LimitedJobsSpec
 {
     private static readonly SlotLimits OneDb = new(0, [(new JobLabel("pool", "db"), 1)]);
@@ -108,7 +108,7 @@ public sealed class LimitedJobsSpec
         Assert.Empty(story.Slots.Change(Limited.Name, story.Job, story.PlanningContext)!.Waiting);
     }
 
-    // Their starts are drawn apart: one that starts late must not keep those after it from being looked at.
+    // Jitter can reorder starts, and a late start must not block the executions after it.
     [Fact]
     public void Loses_none_whose_jitter_is_longer_than_the_time_between_them()
     {
@@ -165,7 +165,7 @@ public sealed class LimitedJobsSpec
         Assert.IsType<JobReply.Refused>(story.Run("m1"));
     }
 
-    // A slot would be of no use to it: nothing is placed before the answer.
+    // A slot would be wasted, because nothing is placed until the revocation is confirmed.
     [Fact]
     public void Asks_for_no_slot_while_it_is_revoked()
     {

@@ -4,7 +4,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>More due times wait for a parent than are remembered.</summary>
+/// <summary>Tests the limit on due times that wait for an upstream result.</summary>
 public sealed class ManyJoinsSpec
 {
     private static readonly JobDefinition AfterBoth = Story.After(AfterOn.Success, AfterJoin.All, "a", "b");
@@ -26,7 +26,7 @@ public sealed class ManyJoinsSpec
         Assert.Single(story.Planned);
     }
 
-    // Several runs by hand within one second, and an end that comes after a hundred later ones: each gets its word.
+    // Covers several manual runs in one second, and a result that arrives after many later ones.
     [Fact]
     public void Forgets_none_of_many_joins_in_silence()
     {

@@ -26,7 +26,7 @@ public sealed class MisfiresSpec
         AllSettled(story, 0, 32 * 60);
     }
 
-    // What is armed when its machine falls asleep runs late only where it would be run as a misfire.
+    // An attempt that is armed when its machine goes to sleep starts late only if the misfire policy would run it.
     [Theory]
     [InlineData("0 * * * *", CatchUp.Skip, 120, 1)]
     [InlineData("0 * * * *", CatchUp.Latest, 120, 60)]

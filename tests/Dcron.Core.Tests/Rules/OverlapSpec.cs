@@ -6,7 +6,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>Overlap as the scheduler sees it: what it arms ahead behind what is open, and what it decides itself.</summary>
+/// <summary>The scheduler's part of overlap handling: arming ahead of unfinished executions, and deciding when no executor can.</summary>
 public sealed class OverlapSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");
@@ -54,7 +54,7 @@ public sealed class OverlapSpec
         Assert.Equal([10.0, 20, 30], story.OpenDues);
         Assert.Equal("overlap: waiting for j.20260302T120010Z to finish", Why(story, 20));
 
-        // However long it takes: the grace for want of a node does not run meanwhile.
+        // The timeout for finding a node does not elapse while the execution is queued.
         story.At(39).Plan();
         Assert.Equal(AttemptPhase.Unplaced, Phase(story, 20));
         story.Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
@@ -169,7 +169,7 @@ public sealed class OverlapSpec
         }
     }
 
-    // One runs since second 10 on a node that can no longer be reached, and two others are there.
+    // The execution due at 10 s runs on an unreachable node, and two other nodes are available.
     private static Story Running(OverlapPolicy overlap)
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });

@@ -226,7 +226,7 @@ public sealed class PausesSpec
         if (name is not null) Assert.Equal(new JobLabel(name, value!), label);
     }
 
-    // Whatever comes in whatever order: a job is paused exactly while a rule holds it or its own pause lasts, and starts nothing meanwhile.
+    // The steps come in random order. A paused job must also start nothing.
     [Fact]
     public void Is_paused_exactly_while_something_holds_it()
     {

@@ -85,7 +85,7 @@ public sealed class PlacementSpec
         Assert.InRange(counts.Max() - counts.Min(), 0, counts.Sum() / 20);
     }
 
-    // Everything planned between two reports sees the same idle node.
+    // All placements between two load reports see the same idle node.
     [Fact]
     public void Least_running_does_not_send_everything_to_one_idle_node()
     {

@@ -163,7 +163,7 @@ public sealed class ResultsSpec
         Assert.Equal(Outcome.Lost, story.Ends.Single().Outcome);
     }
 
-    // By its own clock, which may be ahead, the lost node may have started it; by this node's it is not due yet.
+    // The lost node may have started the attempt if its clock was ahead, although it is not yet due by the scheduler's clock.
     [Fact]
     public void A_rerun_is_not_early()
     {
