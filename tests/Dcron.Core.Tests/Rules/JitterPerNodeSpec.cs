@@ -38,7 +38,7 @@ public sealed class JitterPerNodeSpec
 
     // A node that changed its offset in an upgrade would run twice within one interval.
     [Fact]
-    public void Has_offsets_that_never_change() => Assert.Equal([1077, 1383, 596], From(0));
+    public void Node_offsets_are_stable_across_releases() => Assert.Equal([1077, 1383, 596], From(0));
 
     [Theory]
     [InlineData(Due - 15, Due, Trigger.Schedule)]
@@ -57,7 +57,7 @@ public sealed class JitterPerNodeSpec
     [InlineData(false, null, 1800)]
     [InlineData(true, 1, 1800)]
     [InlineData(true, null, 0)]
-    public void Changes_nothing_when_it_is_off_or_has_one_node_or_no_jitter(bool perNode, int? nodes, int jitter)
+    public void Has_no_effect_when_disabled_on_one_node_or_without_jitter(bool perNode, int? nodes, int jitter)
     {
         var job = Staggered with { JitterPerNode = perNode, Target = Target.AnyOneNode with { Nodes = nodes }, Jitter = TimeSpan.FromSeconds(jitter) };
         var shared = (job with { JitterPerNode = false }).StartOf(Story.Noon.AddSeconds(Due));
@@ -135,7 +135,7 @@ public sealed class JitterPerNodeSpec
     }
 
     [Fact]
-    public void Rearms_needs_format_3_and_is_named_in_a_crontab_export()
+    public void Changing_it_rearms_needs_format_3_and_is_noted_in_crontab_exports()
     {
         Assert.False(Staggered.LaunchesLike(Staggered with { JitterPerNode = false }));
         Assert.Equal("jitterPerNode", JobFormats.Format3Feature(Staggered));

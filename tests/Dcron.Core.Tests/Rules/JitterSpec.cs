@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class JitterSpec
 {
     [Fact]
-    public void Starts_within_the_window_after_the_due_time_at_an_instant_that_the_identity_decides()
+    public void The_start_time_is_deterministic_and_within_the_jitter_window()
     {
         Gen.Select(Gen.Int[0, 1_000_000], Gen.Int[0, 7200]).Seeded().Sample((due, seconds) =>
         {
@@ -62,7 +62,7 @@ public sealed class JitterSpec
     }
 
     [Fact]
-    public void Takes_back_what_has_not_started_when_the_job_is_paused_within_the_window()
+    public void A_pause_within_the_jitter_window_cancels_the_unstarted_attempt()
     {
         var story = Story.Of(Story.Definition("@every 600s") with { Jitter = TimeSpan.FromMinutes(9) });
         story.At(590).Plan();

@@ -18,7 +18,7 @@ public sealed class JobWarningsSpec
     [InlineData("gpu=a100", "a:joining:gpu=a100", null)]
     [InlineData("", "a:api", "target: no executor is up")]
     [InlineData("gpu=a100", "", null)] // no node is known yet, not even this one
-    public void Says_when_no_node_can_run_the_job(string tags, string nodes, string? warning)
+    public void Warns_when_no_node_can_run_the_job(string tags, string nodes, string? warning)
     {
         var known = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Node).ToList();
         Assert.True(ScheduleParser.TryParse("@manually", null, JobId.Of("train"), out var schedule, out _));
@@ -27,7 +27,7 @@ public sealed class JobWarningsSpec
     }
 
     [Fact]
-    public void Names_each_job_that_it_runs_after_and_that_is_not_there()
+    public void Warns_about_each_upstream_job_that_does_not_exist()
     {
         var after = new AfterSchedule([JobId.Of("extract"), JobId.Of("load"), JobId.Of("stock")], AfterOn.Success, AfterJoin.All);
 

@@ -14,7 +14,7 @@ public sealed class JoinsSpec
     private static readonly JobDefinition AfterEither = Story.After(AfterOn.Success, AfterJoin.Any, "a", "b");
 
     [Fact]
-    public void Runs_for_the_due_time_of_its_parent()
+    public void Runs_for_the_due_time_of_its_upstream_job()
     {
         var story = Story.Of(AfterA).At(65);
 
@@ -26,7 +26,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Runs_after_what_a_person_started_with_its_suffix()
+    public void Inherits_the_suffix_of_a_manual_upstream_run()
     {
         var story = Story.Of(AfterA).At(65);
 
@@ -39,7 +39,7 @@ public sealed class JoinsSpec
     [InlineData(AfterOn.Success, Outcome.Succeeded)]
     [InlineData(AfterOn.Failure, Outcome.Failed, Outcome.TimedOut, Outcome.Lost)]
     [InlineData(AfterOn.Done, Outcome.Succeeded, Outcome.Failed, Outcome.TimedOut, Outcome.Lost, Outcome.Cancelled)]
-    public void Runs_for_the_outcomes_that_it_wants_and_skips_the_others_with_the_reason(AfterOn on, params Outcome[] wanted)
+    public void Runs_on_matching_outcomes_and_skips_others_with_a_reason(AfterOn on, params Outcome[] wanted)
     {
         foreach (var outcome in Enum.GetValues<Outcome>())
         {
@@ -53,7 +53,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Waits_for_every_parent_of_one_due_time()
+    public void Waits_for_all_upstream_results_of_the_same_due_time()
     {
         var story = Story.Of(AfterBoth).At(65);
 
@@ -67,7 +67,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Tells_runs_of_one_second_apart_by_their_suffix()
+    public void Distinguishes_runs_in_the_same_second_by_their_suffix()
     {
         var story = Story.Of(AfterBoth).At(65);
 
@@ -78,7 +78,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Is_skipped_once_where_a_join_can_no_longer_come_true()
+    public void Is_skipped_once_when_a_join_becomes_unsatisfiable()
     {
         var story = Story.Of(AfterBoth).At(65);
 
@@ -91,7 +91,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Runs_once_after_the_first_of_any()
+    public void Join_any_runs_once_after_the_first_success()
     {
         var story = Story.Of(AfterEither).At(65);
 
@@ -104,7 +104,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Is_skipped_when_none_of_any_ended_as_wanted()
+    public void Join_any_is_skipped_when_no_upstream_result_matches()
     {
         var story = Story.Of(AfterEither).At(65);
 
@@ -116,7 +116,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Hears_nothing_twice_and_a_parent_on_a_new_line_afresh()
+    public void Ignores_duplicate_and_outdated_upstream_results()
     {
         var story = Story.Of(AfterA).At(65);
         story.Hears("a", 60, number: 5);
@@ -131,7 +131,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Does_not_hear_a_job_that_it_does_not_follow_nor_what_ended_before_it_was_created()
+    public void Ignores_results_of_unrelated_jobs_and_from_before_its_creation()
     {
         var story = Story.Of(AfterA).At(65);
         story.Hears("x", 60);
@@ -141,7 +141,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Does_not_run_before_its_due_time_though_a_parent_was_killed_before_it()
+    public void Waits_for_its_due_time_if_the_upstream_was_killed_early()
     {
         var story = Story.Of(Story.After(AfterOn.Done, AfterJoin.All, "a")).At(48);
         story.Hears("a", 60, Outcome.Cancelled);
@@ -153,7 +153,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Skips_what_waits_when_it_is_edited_to_follow_others_and_runs_nothing_twice()
+    public void Changing_upstream_jobs_skips_pending_joins_and_runs_nothing_twice()
     {
         var story = Story.Of(AfterBoth).At(65);
         story.Hears("a", 50);
@@ -171,7 +171,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Keeps_its_joins_over_an_edit_that_changes_no_parent()
+    public void Keeps_pending_joins_if_an_edit_leaves_the_upstream_jobs_unchanged()
     {
         var story = Story.Of(AfterBoth).At(65);
         story.Hears("a", 60);
@@ -186,7 +186,7 @@ public sealed class JoinsSpec
     [InlineData(CatchUp.Skip, new double[0])]
     [InlineData(CatchUp.Latest, new double[] { 90 })]
     [InlineData(CatchUp.All, new double[] { 60, 90 })]
-    public void Treats_what_its_parents_did_during_a_pause_as_misfires(CatchUp policy, double[] run)
+    public void Treats_upstream_results_during_a_pause_as_misfires(CatchUp policy, double[] run)
     {
         var story = Story.Of(AfterA with { Misfire = new MisfirePolicy(policy, TimeSpan.FromHours(1)) }).At(50);
         story.Pause();
@@ -202,7 +202,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Does_not_start_after_a_pause_what_was_armed_before_it()
+    public void A_pause_cancels_an_armed_dependent_run()
     {
         var story = Story.Of(AfterA).At(65);
         story.Hears("a", 60);
@@ -214,7 +214,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Is_skipped_with_the_reason_where_it_forbids_overlap_and_runs_still()
+    public void Is_skipped_with_a_reason_if_it_would_overlap()
     {
         var story = Story.Of(AfterA with { Overlap = OverlapPolicy.Skip }).At(65);
         story.Hears("a", 60);
@@ -225,7 +225,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Waits_for_a_node_for_the_grace_and_is_then_skipped()
+    public void Is_skipped_after_the_grace_period_without_a_node()
     {
         var story = Story.Of(AfterA).At(65);
         story.Nodes = [];
@@ -241,7 +241,7 @@ public sealed class JoinsSpec
     }
 
     [Fact]
-    public void Keeps_to_its_startsAt_and_expiresAt()
+    public void Respects_startsAt_and_expiresAt()
     {
         var story = Story.Of(AfterA with { StartsAt = Story.Noon.AddSeconds(60), ExpiresAt = Story.Noon.AddSeconds(120) }).At(130);
 
@@ -253,7 +253,7 @@ public sealed class JoinsSpec
 
     /// <summary>Each due time runs at most once or is skipped, even if upstream results are reordered or duplicated.</summary>
     [Fact]
-    public void Settles_each_due_time_exactly_once_in_any_order()
+    public void Resolves_each_due_time_exactly_once_in_any_result_order()
     {
         var end = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 8], Gen.Int[1, 6]);
         Gen.Select(end.Array[1, 60], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>()).Seeded().Sample((ends, on, join) =>

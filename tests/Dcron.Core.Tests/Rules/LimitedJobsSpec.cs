@@ -30,7 +30,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void Is_placed_when_it_has_a_slot_and_takes_it_until_it_is_over()
+    public void Is_placed_when_granted_a_slot_and_holds_it_until_finished()
     {
         var story = Of(Limited);
         var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
@@ -46,7 +46,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void Waits_for_a_slot_as_long_as_it_takes_and_for_a_node_only_for_its_grace()
+    public void Waits_indefinitely_for_a_slot_but_not_for_a_node()
     {
         var story = Of(Limited);
         story.At(60).Plan();
@@ -78,7 +78,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void A_run_that_somebody_asks_for_waits_for_a_slot_too()
+    public void A_manual_run_also_waits_for_a_slot()
     {
         var story = Of(Limited);
 
@@ -88,7 +88,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void Other_jobs_do_not_know_of_limits()
+    public void Jobs_without_the_label_are_not_limited()
     {
         var story = Of(Story.Definition("@every 60s"));
 
@@ -97,7 +97,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void A_pause_takes_it_out_of_the_queue()
+    public void A_pause_removes_the_job_from_the_slot_queue()
     {
         var story = Of(Limited);
         story.At(60).Plan();
@@ -110,7 +110,7 @@ public sealed class LimitedJobsSpec
 
     // Jitter can reorder starts, and a late start must not block the executions after it.
     [Fact]
-    public void Loses_none_whose_jitter_is_longer_than_the_time_between_them()
+    public void Loses_no_execution_when_the_jitter_exceeds_the_interval()
     {
         var story = Of(Limited with { Jitter = TimeSpan.FromMinutes(5), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
         for (var t = 1; t <= 1500; t++)
@@ -125,7 +125,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void Is_not_looked_at_before_its_start()
+    public void Does_not_wake_up_before_its_jittered_start()
     {
         var story = Of(Limited with { Schedule = Story.Definition("@every 1h").Schedule, Jitter = TimeSpan.FromMinutes(5) });
         var start = story.At(3600).Plan().Job.Open.Single().Attempts.Single().StartAt;
@@ -138,7 +138,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void Is_forgotten_when_it_is_placed()
+    public void Clears_the_slot_request_when_the_attempt_is_placed()
     {
         var story = Of(Limited);
         var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
@@ -154,7 +154,7 @@ public sealed class LimitedJobsSpec
     }
 
     [Fact]
-    public void No_more_than_a_thousand_wait()
+    public void At_most_a_thousand_executions_wait_for_a_slot()
     {
         var story = Of(Limited with { Schedule = Story.Definition("@every 1s").Schedule });
         for (var t = 1; t <= 1005; t++) story.At(t).Plan();
@@ -167,7 +167,7 @@ public sealed class LimitedJobsSpec
 
     // A slot would be wasted, because nothing is placed until the revocation is confirmed.
     [Fact]
-    public void Asks_for_no_slot_while_it_is_revoked()
+    public void Requests_no_slot_during_a_revocation()
     {
         var story = Of(Limited);
         var first = story.At(60).Plan().Job.Open.Single().Attempts.Single();

@@ -11,7 +11,7 @@ public sealed class LostParentsSpec
     [InlineData(AfterJoin.All, "b", "b", true)]
     [InlineData(AfterJoin.Any, "b", "b", false)]
     [InlineData(AfterJoin.Any, "ba", "a b", true)]
-    public void Names_the_parents_that_do_not_exist_and_says_whether_the_job_can_run(AfterJoin join, string missing, string named, bool stopped)
+    public void Lists_missing_upstream_jobs_and_whether_they_block_the_job(AfterJoin join, string missing, string named, bool stopped)
     {
         var job = Story.After(AfterOn.Success, join, "a", "b");
 
@@ -21,10 +21,10 @@ public sealed class LostParentsSpec
     }
 
     [Fact]
-    public void A_job_with_a_schedule_of_its_own_has_lost_none() => Assert.Empty(LostParents.Of(Story.Definition("@daily"), _ => false));
+    public void A_scheduled_job_has_no_missing_upstream_jobs() => Assert.Empty(LostParents.Of(Story.Definition("@daily"), _ => false));
 
     [Fact]
-    public void A_deletion_names_every_job_that_runs_after_it()
+    public void The_deletion_warning_names_every_dependent_job()
     {
         var load = JobId.Of("load");
 

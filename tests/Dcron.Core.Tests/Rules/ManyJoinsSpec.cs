@@ -10,7 +10,7 @@ public sealed class ManyJoinsSpec
     private static readonly JobDefinition AfterBoth = Story.After(AfterOn.Success, AfterJoin.All, "a", "b");
 
     [Fact]
-    public void Forgets_the_oldest_of_many_joins_with_the_reason_and_never_runs_it()
+    public void Evicts_the_oldest_joins_with_a_reason_and_never_runs_them()
     {
         var story = Story.Of(AfterBoth).At(10_000);
         for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++) story.Hears("a", i, number: i);
@@ -28,7 +28,7 @@ public sealed class ManyJoinsSpec
 
     // Covers several manual runs in one second, and a result that arrives after many later ones.
     [Fact]
-    public void Forgets_none_of_many_joins_in_silence()
+    public void Records_a_skip_for_every_evicted_join()
     {
         var story = Story.Of(AfterBoth).At(10_000);
         foreach (var suffix in (string[])["m1", "m2", "m3"]) story.Hears("a", 1, number: suffix[1] - '0', suffix: suffix);

@@ -118,7 +118,7 @@ public sealed class MarksSpec
     }
 
     [Fact]
-    public void Refuses_what_is_running_is_not_due_or_has_ended_since_the_client_checked()
+    public void Rejects_running_future_and_just_finished_executions()
     {
         chain.At(60);
         Assert.Contains("still running or queued", Refusal(Mark("extract", 60)));

@@ -16,7 +16,7 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Latest, 10, 1)]
     [InlineData(CatchUp.All, 10, 2)]
     [InlineData(CatchUp.Latest, 1, 0)]
-    public void Runs_after_half_an_hour_what_the_policy_allows(CatchUp policy, int windowMinutes, int launches)
+    public void Catches_up_according_to_the_policy_after_a_half_hour_outage(CatchUp policy, int windowMinutes, int launches)
     {
         var story = Story.Of(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)) });
         story.At(32 * 60).Plan();
@@ -34,7 +34,7 @@ public sealed class MisfiresSpec
     [InlineData("* * * * * *", CatchUp.Latest, 120, 1)]
     [InlineData("@at 2026-03-02T13:00:00Z", CatchUp.Latest, 120, 120)]
     [InlineData("* * * * * *", CatchUp.All, 120, 120)]
-    public void An_attempt_that_nobody_could_start_is_wanted_for_so_many_minutes(string schedule, CatchUp policy, int windowMinutes, int minutes)
+    public void The_misfire_policy_sets_the_latest_start_of_an_armed_attempt(string schedule, CatchUp policy, int windowMinutes, int minutes)
     {
         var job = Story.Definition(schedule) with { Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)) };
 
@@ -45,7 +45,7 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Skip)]
     [InlineData(CatchUp.Latest)]
     [InlineData(CatchUp.All)]
-    public void Runs_what_is_late_by_no_more_than_a_minute_whatever_the_policy(CatchUp policy)
+    public void Runs_due_times_up_to_a_minute_late_under_any_policy(CatchUp policy)
     {
         var story = Story.Of(Story.Definition("@every 20s") with { Misfire = new MisfirePolicy(policy, TimeSpan.Zero) });
         story.At(120).Plan();
@@ -55,7 +55,7 @@ public sealed class MisfiresSpec
     }
 
     [Fact]
-    public void Says_why_it_skipped()
+    public void Records_the_reason_for_a_misfire_skip()
     {
         var story = Story.Of(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
         story.At(32 * 60).Plan();
@@ -66,7 +66,7 @@ public sealed class MisfiresSpec
     }
 
     [Fact]
-    public void Runs_at_most_the_maximum_and_says_so_of_the_rest()
+    public void Caps_catch_up_runs_and_skips_the_rest_with_a_reason()
     {
         var story = Story.Of(Story.Definition("@every 1s") with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(1)) });
         story.At(7200).Plan();
@@ -80,7 +80,7 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Skip)]
     [InlineData(CatchUp.Latest)]
     [InlineData(CatchUp.All)]
-    public void Settles_two_weeks_of_an_every_second_job_without_visiting_each_due_time(CatchUp policy)
+    public void Resolves_two_weeks_of_missed_seconds_without_visiting_each_due_time(CatchUp policy)
     {
         var job = Story.Definition("* * * * * *");
         var schedule = new CountingSchedule(job.Schedule);
@@ -94,7 +94,7 @@ public sealed class MisfiresSpec
     }
 
     [Fact]
-    public void A_pause_makes_no_misfire_of_its_own_but_is_named_as_the_reason()
+    public void Names_the_pause_as_the_reason_for_its_misfires()
     {
         var story = Story.Of(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
         story.At(10).Pause();
@@ -106,7 +106,7 @@ public sealed class MisfiresSpec
     }
 
     [Fact]
-    public void A_new_scheduler_gives_nodes_the_grace_before_it_gives_up_a_catch_up()
+    public void A_new_scheduler_waits_for_nodes_before_skipping_a_catch_up()
     {
         var job = Story.Of("*/5 * * * *").Job;
         var restarted = Story.Noon.AddMinutes(32);

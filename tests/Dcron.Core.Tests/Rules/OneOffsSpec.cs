@@ -16,7 +16,7 @@ public sealed class OneOffsSpec
     [InlineData(AtNoon, 2, true)]
     [InlineData("@manually", 2, false)]
     [InlineData($"{AtNoon} | @daily", 2, false)]
-    public void A_new_job_is_warned_of_exactly_when_its_only_due_time_is_never_planned(string schedule, int savedAt, bool warns)
+    public void Warns_about_a_new_job_whose_only_due_time_has_passed(string schedule, int savedAt, bool warns)
     {
         var story = new Story().At(savedAt);
         story.Put(Story.Definition(schedule));
@@ -32,7 +32,7 @@ public sealed class OneOffsSpec
     [InlineData(2, 0, "", false)]
     [InlineData(2, 30, "m1", false)]
     [InlineData(60, 30, "", true)]
-    public void A_stored_job_is_warned_of_if_it_was_saved_late_and_has_not_run_since(int savedAt, int? ranAt, string suffix, bool warns)
+    public void Warns_about_a_job_saved_late_that_has_not_run_since(int savedAt, int? ranAt, string suffix, bool warns)
     {
         var job = Stored(AtNoon, savedAt, ranAt, suffix);
 
@@ -40,7 +40,7 @@ public sealed class OneOffsSpec
     }
 
     [Fact]
-    public void An_edit_to_a_time_that_has_passed_is_warned_of()
+    public void Warns_about_an_edit_to_a_past_time()
     {
         var warning = Assert.Single(OneOffs.Warnings(Story.Definition(AtNoon).Schedule, Stored("@daily", -60, ranAt: 30), Later));
 

@@ -15,7 +15,7 @@ public sealed class OverlapSpec
     [InlineData(OverlapPolicy.Skip)]
     [InlineData(OverlapPolicy.Queue)]
     [InlineData(OverlapPolicy.Replace)]
-    public void Arms_ahead_on_the_one_node_that_holds_what_is_open(OverlapPolicy overlap)
+    public void Arms_ahead_on_the_node_that_has_the_unfinished_executions(OverlapPolicy overlap)
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
         for (var t = 0; t < 60; t += 5) story.At(t).Plan();
@@ -26,7 +26,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Chooses_anew_where_nothing_is_open()
+    public void Chooses_a_node_again_when_no_execution_is_open()
     {
         var story = Story.OnThreeNodes(Story.Definition("@every 60s") with { Overlap = OverlapPolicy.Skip });
         for (var t = 50; t < 1000; t += 60) story.At(t).Plan().At(t + 15).Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
@@ -35,7 +35,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Skips_itself_what_is_due_while_the_node_that_holds_the_job_takes_nothing_more()
+    public void The_scheduler_skips_due_times_while_the_jobs_node_is_unavailable()
     {
         var story = Running(OverlapPolicy.Skip);
         Assert.Equal([10.0], story.At(19).Plan().OpenDues);
@@ -47,7 +47,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Lets_wait_what_is_due_while_the_node_that_holds_the_job_takes_nothing_more()
+    public void The_scheduler_queues_due_times_while_the_jobs_node_is_unavailable()
     {
         var story = Running(OverlapPolicy.Queue);
         story.At(20).Plan().At(30).Plan();
@@ -65,7 +65,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Ends_what_runs_for_what_replaces_it_on_another_node()
+    public void Kills_the_running_execution_before_replacing_it_on_another_node()
     {
         var story = Running(OverlapPolicy.Replace);
         var first = story.Job.Open[0];
@@ -79,7 +79,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Queues_at_most_a_hundred()
+    public void Queues_at_most_a_hundred_executions()
     {
         var story = Story.Of(Story.Definition("@every 1s") with { Overlap = OverlapPolicy.Queue });
         for (var t = 0; t <= 130; t++) story.At(t).Plan();
@@ -92,7 +92,7 @@ public sealed class OverlapSpec
     [Theory]
     [InlineData(null)]
     [InlineData(2)]
-    public void Gives_a_queued_execution_all_of_its_nodes_once_it_is_its_turn(int? nodes)
+    public void Places_a_queued_execution_on_all_its_nodes_when_dequeued(int? nodes)
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = nodes } });
         story.At(10).Plan().At(20).Plan();
@@ -104,7 +104,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Moves_all_that_was_armed_on_a_lost_node_to_one_other()
+    public void Moves_all_attempts_of_a_lost_node_to_the_same_other_node()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, OnLost = OnLost.Rerun });
         story.At(10).Plan();
@@ -119,7 +119,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void Keeps_the_node_when_an_edit_takes_back_what_was_armed_behind_what_runs()
+    public void Keeps_the_node_when_an_edit_revokes_attempts_behind_a_running_one()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue });
         story.At(10).Plan();
@@ -133,7 +133,7 @@ public sealed class OverlapSpec
     }
 
     [Fact]
-    public void A_retry_elsewhere_is_decided_on_by_the_scheduler_since_no_executor_sees_both()
+    public void The_scheduler_decides_overlap_when_a_retry_is_on_another_node()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with
         {

@@ -16,7 +16,7 @@ public sealed class PausesSpec
     private static readonly PauseRule Pool = Rule(new JobLabel("pool", "db"), "the database is away");
 
     [Fact]
-    public void Keeps_who_paused_why_and_until_when()
+    public void Records_the_author_reason_and_end_time_of_a_pause()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Ask(new JobCommand.Pause(J, "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) });
@@ -27,7 +27,7 @@ public sealed class PausesSpec
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_resume_can_skip_what_was_missed_without_changing_the_policy(bool isDisarmed)
+    public void A_resume_can_skip_missed_runs_without_changing_the_policy(bool isDisarmed)
     {
         var story = Story.Of(EveryTen with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
         story.At(5).Pause();
@@ -41,7 +41,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void Ends_by_itself_at_its_time_and_settles_what_was_due_by_the_policy()
+    public void A_timed_pause_expires_and_applies_the_misfire_policy()
     {
         var story = Story.Of(EveryTen with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) });
         story.At(5).Ask(new JobCommand.Pause(J, "") { Until = Story.Noon.AddSeconds(35) });
@@ -56,7 +56,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_pause_that_is_over_waits_for_the_answers_to_its_own_revocations()
+    public void An_expired_pause_waits_until_its_revocations_are_confirmed()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Ask(new JobCommand.Pause(J, "") { Until = Story.Noon.AddSeconds(6) });
@@ -70,7 +70,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void Is_changed_by_another_one_and_goes_on_from_where_it_began()
+    public void A_second_pause_updates_the_reason_and_keeps_the_start_time()
     {
         var story = Story.Of(EveryTen);
         story.At(5).Ask(new JobCommand.Pause(J, "disk"));
@@ -81,7 +81,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_rule_revokes_what_is_armed_and_its_end_resumes()
+    public void A_rule_revokes_armed_attempts_and_its_removal_resumes_the_job()
     {
         var story = Story.Of(Labelled);
         story.At(5).Follow(Of(Pool));
@@ -107,7 +107,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_job_under_a_rule_is_not_resumed_by_its_name()
+    public void A_job_paused_by_a_rule_cannot_be_resumed_individually()
     {
         var story = Story.Of(Labelled);
         story.At(5).Follow(Of(Pool));
@@ -119,7 +119,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_job_with_a_pause_of_its_own_stays_paused_when_the_rule_is_lifted()
+    public void An_individually_paused_job_stays_paused_when_the_rule_is_removed()
     {
         var story = Story.Of(Labelled);
         story.At(5).Ask(new JobCommand.Pause(J, "disk"));
@@ -130,7 +130,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_pause_of_its_own_is_taken_under_a_rule_too()
+    public void A_job_can_be_paused_individually_while_a_rule_applies()
     {
         var story = Story.Of(Labelled);
         story.At(5).Follow(Of(Pool));
@@ -141,7 +141,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void A_pause_of_its_own_that_ends_under_a_rule_leaves_it_to_the_rule()
+    public void A_rule_keeps_the_job_paused_after_its_own_pause_expires()
     {
         var story = Story.Of(Labelled);
         story.At(5).Ask(new JobCommand.Pause(J, "") { Until = Story.Noon.AddSeconds(20) });
@@ -154,7 +154,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void Another_rule_goes_on_holding_it()
+    public void A_job_stays_paused_while_another_rule_applies()
     {
         var story = Story.Of(Labelled);
         story.At(5).Follow(Of(Pool, All));
@@ -166,7 +166,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void Holds_a_job_that_is_created_or_gets_the_label_later_and_lets_go_of_one_that_loses_it()
+    public void A_rule_applies_to_new_jobs_and_follows_label_changes()
     {
         var story = new Story();
         story.Follow(Of(Pool));
@@ -184,7 +184,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void An_edit_of_a_held_job_leaves_it_held()
+    public void An_edit_does_not_resume_a_job_paused_by_a_rule()
     {
         var story = Story.Of(Labelled);
         story.At(5).Follow(Of(Pool));
@@ -196,7 +196,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void Does_not_run_at_the_start_of_the_cluster_while_held()
+    public void A_reboot_job_paused_by_a_rule_does_not_run()
     {
         var story = new Story();
         story.Follow(Of(All));
@@ -206,7 +206,7 @@ public sealed class PausesSpec
     }
 
     [Fact]
-    public void Names_a_rule_by_what_it_pauses()
+    public void A_rules_ID_depends_only_on_its_label()
     {
         Assert.Equal("all", All.Id);
         Assert.Equal(Pool.Id, Rule(new JobLabel("pool", "db"), "other").Id);
@@ -220,7 +220,7 @@ public sealed class PausesSpec
     [InlineData("a=b=c", "a", "b=c")]
     [InlineData("=b", null, null)]
     [InlineData("pool", null, null)]
-    public void Reads_a_label(string text, string? name, string? value)
+    public void Parses_a_label(string text, string? name, string? value)
     {
         Assert.Equal(name is not null, JobLabel.TryParse(text, out var label));
         if (name is not null) Assert.Equal(new JobLabel(name, value!), label);
@@ -228,7 +228,7 @@ public sealed class PausesSpec
 
     // The steps come in random order. A paused job must also start nothing.
     [Fact]
-    public void Is_paused_exactly_while_something_holds_it()
+    public void Is_paused_exactly_while_a_rule_or_its_own_pause_applies()
     {
         Gen.Select(Gen.Int[0, 6], Gen.Int[1, 8]).Array[1, 30].Seeded().Sample(steps =>
         {

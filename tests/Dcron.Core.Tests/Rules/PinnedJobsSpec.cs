@@ -28,7 +28,7 @@ public sealed class PinnedJobsSpec
     }
 
     [Fact]
-    public void Says_what_becomes_of_them()
+    public void Warns_that_pinned_jobs_will_not_run_during_a_drain()
     {
         Assert.Null(PinnedJobs.Warn("n1", []));
         Assert.Equal("No other node can run ssd: it will not run until n1 is undrained.", PinnedJobs.Warn("n1", ["ssd"]));

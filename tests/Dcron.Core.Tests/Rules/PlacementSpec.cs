@@ -36,7 +36,7 @@ public sealed class PlacementSpec
     }
 
     [Fact]
-    public void Round_robin_takes_several_in_turn_and_goes_on_when_nodes_come_and_go()
+    public void Round_robin_selects_several_nodes_and_survives_membership_changes()
     {
         var story = new Story { Nodes = [.. Three], ArmAhead = TimeSpan.Zero };
         story.Put(Job("@every 10s", PlacementPolicy.RoundRobin, nodes: 2));
@@ -66,7 +66,7 @@ public sealed class PlacementSpec
     }
 
     [Fact]
-    public void Least_running_prefers_the_node_that_has_less_of_its_room_taken()
+    public void Least_running_prefers_the_node_with_lower_utilization()
     {
         NodeInfo[] nodes = [Story.Node("large", 1) with { Busy = 50, Capacity = 200 }, Story.Node("small", 2) with { Busy = 10, Capacity = 20 }];
 
@@ -74,7 +74,7 @@ public sealed class PlacementSpec
     }
 
     [Fact]
-    public void Least_running_spreads_what_one_job_has_open_at_once()
+    public void Least_running_spreads_a_jobs_concurrent_executions()
     {
         var story = new Story { Nodes = [.. Three] };
         story.Put(Job("@every 1s", PlacementPolicy.LeastRunning) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
@@ -98,7 +98,7 @@ public sealed class PlacementSpec
     }
 
     [Fact]
-    public void Least_running_takes_the_least_busy_where_it_takes_several()
+    public void Least_running_selects_the_least_busy_nodes_for_a_multi_node_job()
     {
         NodeInfo[] nodes = [.. Enumerable.Range(0, 6).Select(i => Story.Node($"n{i}", i) with { Busy = i, Capacity = 200 })];
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);
@@ -111,7 +111,7 @@ public sealed class PlacementSpec
     [InlineData(PlacementPolicy.Random)]
     [InlineData(PlacementPolicy.RoundRobin)]
     [InlineData(PlacementPolicy.LeastRunning)]
-    public void Chooses_only_among_nodes_that_match_and_are_not_taken(PlacementPolicy place)
+    public void Chooses_only_matching_nodes_that_are_not_excluded(PlacementPolicy place)
     {
         NodeInfo[] nodes = [Story.Node("a", 1, ("dc", "us")), Story.Node("b", 2, ("dc", "eu")), Story.Node("c", 3, ("dc", "eu"))];
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);

@@ -7,7 +7,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class PlanningSpec
 {
     [Fact]
-    public void Plans_a_due_time_as_long_before_it_as_arm_ahead_says()
+    public void Plans_a_due_time_one_arm_ahead_interval_early()
     {
         var story = Story.Of("@every 60s");
         Assert.Empty(story.Planned);
@@ -31,7 +31,7 @@ public sealed class PlanningSpec
     }
 
     [Fact]
-    public void Has_no_more_open_than_arm_ahead_holds()
+    public void Open_executions_stay_within_the_arm_ahead_interval()
     {
         var story = Story.Of("@every 1s");
         for (var t = 1; t < 60; t++)
@@ -43,7 +43,7 @@ public sealed class PlanningSpec
     }
 
     [Fact]
-    public void Plans_at_the_due_time_where_arm_ahead_is_zero()
+    public void Plans_at_the_due_time_when_arm_ahead_is_zero()
     {
         var story = new Story { ArmAhead = TimeSpan.Zero };
         story.Put(Story.Definition("@every 10s"));
@@ -53,7 +53,7 @@ public sealed class PlanningSpec
     }
 
     [Fact]
-    public void Waits_for_a_node_for_the_grace_and_then_skips_with_the_reason()
+    public void Skips_with_a_reason_after_the_grace_period_without_a_node()
     {
         var story = Story.Of("@every 60s");
         story.Nodes.Clear();
@@ -67,7 +67,7 @@ public sealed class PlanningSpec
     }
 
     [Fact]
-    public void Runs_late_when_a_node_comes_within_the_grace()
+    public void Runs_late_when_a_node_joins_within_the_grace_period()
     {
         var story = Story.Of("@every 60s");
         story.Nodes.Clear();
@@ -84,7 +84,7 @@ public sealed class PlanningSpec
     [InlineData(3, 3)]
     [InlineData(5, 3)]
     [InlineData(null, 3)]
-    public void Plans_for_as_many_nodes_as_the_target_says(int? wanted, int expected)
+    public void Plans_on_the_number_of_nodes_that_the_target_requests(int? wanted, int expected)
     {
         var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3)] };
         story.Put(Story.Definition("@every 10s") with { Target = Target.AnyOneNode with { Nodes = wanted } });
@@ -95,7 +95,7 @@ public sealed class PlanningSpec
     }
 
     [Fact]
-    public void Takes_no_due_time_at_or_before_the_creation()
+    public void Plans_no_due_time_at_or_before_the_jobs_creation()
     {
         var story = new Story { Now = Story.Noon.AddSeconds(10.5) };
         story.Put(Story.Definition("@every 10s"));

@@ -7,7 +7,7 @@ namespace Dcron.Core.Tests.Rules;
 public sealed class RestoreSpec
 {
     [Fact]
-    public void Brings_a_job_back_with_its_pause_and_its_revisions_and_makes_up_for_nothing()
+    public void Restores_a_job_with_its_pause_and_revisions_without_catching_up()
     {
         var story = Story.Of("* * * * *");
         story.Put(Story.Definition("*/2 * * * *"));
@@ -27,7 +27,7 @@ public sealed class RestoreSpec
     }
 
     [Fact]
-    public void Pauses_a_job_that_is_put_before_it_can_run_and_leaves_a_pause_as_it_is()
+    public void Creates_a_job_paused_and_keeps_an_existing_pause()
     {
         var story = new Story();
         var pause = new Pause(default, "imported as paused");
@@ -41,7 +41,7 @@ public sealed class RestoreSpec
     }
 
     [Fact]
-    public void Pauses_a_job_that_is_there_and_says_so()
+    public void Saving_an_existing_job_as_paused_reports_an_update()
     {
         var story = Story.Of("@hourly");
 

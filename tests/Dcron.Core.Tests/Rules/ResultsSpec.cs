@@ -13,7 +13,7 @@ public sealed class ResultsSpec
     private static readonly RetryPolicy ThreeTries = new(3, TimeSpan.FromSeconds(5), 2, TimeSpan.FromMinutes(1));
 
     [Fact]
-    public void What_a_node_does_not_allow_is_tried_on_each_other_node_once()
+    public void An_attempt_rejected_by_node_policy_tries_each_other_node_once()
     {
         var story = Story.OnThreeNodes(Story.Definition("@manually") with { Retry = ThreeTries with { Attempts = 9 } });
         story.Run("x");
@@ -42,7 +42,7 @@ public sealed class ResultsSpec
     [Theory]
     [InlineData(Outcome.Failed)]
     [InlineData(Outcome.TimedOut)]
-    public void A_failure_is_tried_again_on_its_node_after_a_delay_that_grows(Outcome outcome)
+    public void A_failure_is_retried_on_the_same_node_with_backoff(Outcome outcome)
     {
         var story = Armed(EveryMinute with { Retry = ThreeTries }, Story.Node("a", 1), Story.Node("b", 2));
         var first = story.Job.Open[0].Attempts[0].Id;
@@ -60,7 +60,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_success_at_the_second_try_is_a_success()
+    public void A_successful_retry_makes_the_execution_succeed()
     {
         var story = Armed(EveryMinute with { Retry = ThreeTries });
         story.At(61).Finishes(story.First(60), Outcome.Failed);
@@ -70,7 +70,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void Counts_how_attempts_ended_each_try_by_itself()
+    public void Counts_the_outcome_of_each_attempt_separately()
     {
         var story = Armed(EveryMinute with { Retry = ThreeTries });
         story.At(61).Finishes(story.First(60), Outcome.TimedOut);
@@ -82,7 +82,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_result_that_comes_twice_or_too_late_changes_nothing()
+    public void A_duplicate_or_late_result_changes_nothing()
     {
         var story = Armed(EveryMinute);
         story.At(61).Finishes(story.First(60), Outcome.Failed);
@@ -93,7 +93,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_may_have_started_on_a_lost_node_is_lost_and_runs_no_second_time()
+    public void A_possibly_started_attempt_on_a_lost_node_is_not_rerun()
     {
         var story = Armed(EveryMinute, Story.Node("a", 1));
         story.Nodes.Add(Story.Node("b", 2));
@@ -105,7 +105,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_is_due_within_the_clock_tolerance_counts_as_perhaps_started()
+    public void An_attempt_due_within_the_clock_tolerance_counts_as_possibly_started()
     {
         var story = Armed(EveryMinute, Story.Node("a", 1));
         story.Nodes.Add(Story.Node("b", 2));
@@ -115,7 +115,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_lies_ahead_on_a_lost_node_moves_to_another()
+    public void A_future_attempt_on_a_lost_node_moves_to_another_node()
     {
         var story = Armed(EveryMinute, Story.Node("a", 1));
         story.Nodes.Add(Story.Node("b", 2));
@@ -127,7 +127,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_lies_ahead_on_the_only_node_waits_for_it_to_come_back()
+    public void A_future_attempt_waits_for_the_only_node_to_return()
     {
         var story = Armed(EveryMinute, Story.Node("a", 1));
         story.At(50).Leaves("a");
@@ -138,7 +138,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_finds_no_other_node_is_skipped_after_the_grace()
+    public void An_attempt_without_another_node_is_skipped_after_the_grace_period()
     {
         var story = Armed(EveryMinute, Story.Node("a", 1));
         story.At(50).Leaves("a");
@@ -150,7 +150,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_lost_attempt_runs_again_elsewhere_where_the_job_says_so_but_not_for_ever()
+    public void The_rerun_policy_reruns_a_lost_attempt_a_limited_number_of_times()
     {
         var story = Armed(EveryMinute with { OnLost = OnLost.Rerun }, Story.Node("a", 1));
         for (var i = 2; i <= 6 && story.Job.Open.Length > 0; i++)
@@ -165,7 +165,7 @@ public sealed class ResultsSpec
 
     // The lost node may have started the attempt if its clock was ahead, although it is not yet due by the scheduler's clock.
     [Fact]
-    public void A_rerun_is_not_early()
+    public void A_rerun_does_not_start_before_the_due_time()
     {
         var story = Armed(EveryMinute with { OnLost = OnLost.Rerun }, Story.Node("a", 1));
         story.Nodes.Add(Story.Node("b", 2));
@@ -176,7 +176,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_rerun_takes_no_node_that_has_an_attempt_of_the_same_number_or_works_on_one()
+    public void A_rerun_avoids_nodes_with_an_active_or_same_numbered_attempt()
     {
         var story = Armed(EveryMinute with { OnLost = OnLost.Rerun, Target = Target.AnyOneNode with { Nodes = 3 } }, Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3));
         story.At(61).Leaves("a");
@@ -209,7 +209,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void Nor_does_one_that_is_drained_before_it_but_the_last_of_them_waits_for_another()
+    public void An_all_nodes_job_ignores_drained_nodes_and_waits_if_none_remain()
     {
         var story = Armed(EveryMinute with { Target = Target.AnyOneNode with { Nodes = null, Wait = TimeSpan.FromHours(1) } }, Story.Node("a", 1), Story.Node("b", 2));
         story.At(50).Drains("a");
@@ -226,7 +226,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void An_edit_that_asks_for_fewer_nodes_places_no_more_than_that()
+    public void An_edit_to_fewer_nodes_limits_the_rearmed_attempts()
     {
         var definition = EveryMinute with { Target = Target.AnyOneNode with { Nodes = 2 } };
         var story = Armed(definition, Story.Node("a", 1), Story.Node("b", 2));
@@ -237,7 +237,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void A_paused_job_is_not_tried_again()
+    public void A_paused_job_is_not_retried()
     {
         var story = Armed(EveryMinute with { Retry = ThreeTries });
         story.At(60.1).Starts(story.First(60));
@@ -248,7 +248,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void An_ephemeral_job_goes_when_it_has_succeeded()
+    public void An_ephemeral_job_is_deleted_only_after_it_succeeds()
     {
         var story = Armed(Story.Definition("@at 2026-03-02T12:01:00Z") with { Ephemeral = true });
         story.At(61).Finishes(story.First(60), Outcome.Succeeded);
@@ -260,7 +260,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void An_ephemeral_job_goes_although_it_is_due_again_and_starts_nothing_more()
+    public void A_recurring_ephemeral_job_is_deleted_and_its_armed_attempts_revoked()
     {
         var story = Story.Of(Story.Definition("@every 5s") with { Ephemeral = true }).Plan();
         var first = story.OpenDues[0];
@@ -273,7 +273,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void Counts_from_nought_when_told_to()
+    public void Resets_the_counters_on_request()
     {
         var story = Armed(EveryMinute);
         story.At(61).Finishes(story.First(60), Outcome.Succeeded);
@@ -285,7 +285,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_never_reached_its_executor_is_armed_again_unless_the_policy_calls_it_too_late()
+    public void An_undelivered_attempt_is_rearmed_unless_the_misfire_policy_forbids_it()
     {
         var story = Armed(EveryMinute with { Misfire = new MisfirePolicy(CatchUp.Latest, TimeSpan.FromMinutes(5)) });
         var attempt = story.Job.Open[0].Attempts[0];
@@ -298,7 +298,7 @@ public sealed class ResultsSpec
     }
 
     [Fact]
-    public void What_waited_for_a_node_and_never_reached_it_is_late_only_since_it_was_placed()
+    public void Lateness_of_an_undelivered_attempt_counts_from_its_placement()
     {
         var target = Target.AnyOneNode with { Wait = TimeSpan.FromHours(1) };
         var story = Story.Of(EveryMinute with { Target = target, Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });

@@ -21,7 +21,7 @@ public sealed class ReusedNameSpec
     }
 
     [Fact]
-    public void The_old_run_is_no_outcome_of_the_new_job_and_raises_no_alert()
+    public void The_old_run_does_not_count_for_the_new_job_or_alert()
     {
         story.At(7).Finishes(old, Outcome.Failed);
 
