@@ -7,7 +7,7 @@ using Serilog;
 
 namespace Dcron.Node.Tests.Telemetry;
 
-/// <summary>Settings and the log. Traces and metrics of real nodes are in PodsSpec.</summary>
+/// <summary>Covers telemetry settings and log export. PodsSpec covers the traces and metrics of real nodes.</summary>
 public sealed class TelemetrySpec
 {
     private const string Otlp = "OTEL_EXPORTER_OTLP_", Variable = $"{Otlp}ENDPOINT=http://v", Setting = "endpoint=http://s/otlp/";
@@ -129,7 +129,7 @@ public sealed class TelemetrySpec
         return new OtlpExport(config, config.Telemetry!);
     }
 
-    // Variables in capitals, settings without their section.
+    // Upper-case arguments are environment variables. The others are settings under dcron.telemetry.
     private static NodeConfig Load(params string[] given)
     {
         using var loading = new Loading();

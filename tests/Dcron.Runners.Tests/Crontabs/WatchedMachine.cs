@@ -47,7 +47,7 @@ internal sealed class WatchedMachine : IDisposable
         return At(path);
     }
 
-    /// <summary>One scan, a second after the previous one.</summary>
+    /// <summary>Advances the clock by one second and scans once.</summary>
     public WatchedCrontabs? Scan()
     {
         Clock.Advance(TimeSpan.FromSeconds(1));
@@ -57,7 +57,7 @@ internal sealed class WatchedMachine : IDisposable
         return result;
     }
 
-    /// <summary>The commands four seconds later.</summary>
+    /// <summary>Scans four times, one second apart, and returns the resulting commands.</summary>
     public string Settle()
     {
         for (var i = 0; i < 4; i++) Scan();

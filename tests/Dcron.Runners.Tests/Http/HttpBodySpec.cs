@@ -7,12 +7,12 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Tests.Http;
 
-/// <summary>What an answer says, however long it is and whatever it is written in.</summary>
+/// <summary>Tests how response bodies of any length and encoding are read.</summary>
 public sealed class HttpBodySpec
 {
     private readonly HttpRunner runner = new();
 
-    // A server may do its work while it writes, and stop when nobody reads.
+    // A server may do its work while it writes the response, and stop if the client stops reading.
     [Fact]
     public async Task Is_read_to_its_end_and_keeps_its_head_and_its_tail()
     {
@@ -75,7 +75,7 @@ public sealed class HttpBodySpec
         await using var server = new OneAnswerServer(async (_, to) =>
         {
             await to.WriteAsync(Encoding.ASCII.GetBytes(head));
-            // In pieces, so that characters come in two.
+            // Writes one byte at a time to split multi-byte characters.
             foreach (var one in bytes)
             {
                 await to.WriteAsync(new[] { one });

@@ -6,7 +6,7 @@ using Dcron.Runners.Http;
 
 namespace Dcron.Runners.Tests.Http;
 
-/// <summary>Where an answer sends a request, and what goes along.</summary>
+/// <summary>Tests which redirects are followed, and which headers and bodies are forwarded.</summary>
 public sealed class HttpRedirectsSpec
 {
     private static readonly ImmutableSortedDictionary<string, string> Secrets = new Dictionary<string, string>
@@ -50,7 +50,7 @@ public sealed class HttpRedirectsSpec
         Assert.Equal($"[redirected to localhost:{other.Port}, without the job's headers Cookie, PRIVATE-KEY, Authorization]\nHTTP/1.1 200 OK\n\narrived", run.Output.ToText());
     }
 
-    // What came from elsewhere is not to be trusted with them either.
+    // A redirect issued by another server is not trusted with the credentials either.
     [Fact]
     public async Task What_stayed_behind_does_not_come_again_on_the_way_back()
     {

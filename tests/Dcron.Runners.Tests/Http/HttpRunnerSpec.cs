@@ -44,7 +44,7 @@ public sealed class HttpRunnerSpec
         Assert.DoesNotContain("hush", output, StringComparison.Ordinal);
     }
 
-    // The server keeps the connection open and closes it when the next request is about to come.
+    // The server keeps each connection open but serves no second request on it.
     [Fact]
     public async Task Asks_on_a_new_connection_each_time()
     {
@@ -123,7 +123,7 @@ public sealed class HttpRunnerSpec
         Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
     }
 
-    // .NET by itself would ask up to four times, and the work behind it might be done as often.
+    // By default .NET sends the request up to four times, which could repeat the server's work.
     [Theory]
     [InlineData("GET")]
     [InlineData("POST")]

@@ -128,7 +128,7 @@ public sealed class HttpTlsSpec : IDisposable
         request.CertificateExtensions.Add(names.Build());
         var now = TimeProvider.System.GetUtcNow();
         using var made = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
-        // By way of PKCS#12, because Windows serves with no key that lives in memory only.
+        // Round-trips through PKCS#12, because a Windows TLS server cannot use an in-memory key.
         return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null, X509KeyStorageFlags.Exportable);
     }
 }

@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Dcron.Runners.Tests.Http;
 
-/// <summary>A server on loopback that gives each request the answer of a test, byte by byte as the test wants it, and then closes.</summary>
+/// <summary>A loopback HTTP server that writes the test's raw response to each request and then closes the connection.</summary>
 internal sealed class OneAnswerServer : IAsyncDisposable
 {
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
@@ -32,7 +32,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
 
     public List<Request> Seen { get; } = [];
 
-    /// <summary>It reads further requests from a connection instead of closing it.</summary>
+    /// <summary>Whether to read further requests from a connection instead of closing it.</summary>
     public bool KeepsAlive { get; init; }
 
     public int Connections => Volatile.Read(ref connections);
@@ -46,7 +46,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // The listener goes last: to accept from one that is stopped already is a fault, and not an end.
+        // Dispose the listener last: accepting on a stopped listener throws an error instead of cancelling.
         await stop.CancelAsync();
         await accepting;
         listener.Dispose();
@@ -86,7 +86,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
             }
             catch (Exception fault) when (fault is IOException or SocketException or InvalidOperationException or OperationCanceledException or System.Security.Authentication.AuthenticationException)
             {
-                // The client left, or would not trust us; its side of it is what tests look at.
+                // The client disconnected or rejected the certificate. Tests assert on the client's side.
             }
         }
     }

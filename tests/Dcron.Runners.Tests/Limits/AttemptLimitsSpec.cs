@@ -4,7 +4,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Tests.Limits;
 
-/// <summary>Rlimits are the kernel's own. A plain folder stands in for a cgroup: it shows what is written and read, not what a kernel makes of it.</summary>
+/// <summary>Uses real rlimits. A plain directory fakes the cgroup, so these tests check its files but not the kernel's enforcement.</summary>
 public sealed class AttemptLimitsSpec : IDisposable
 {
     private const string InCgroup = "limits { memory = 64MiB, cpu-percent = 150, processes = 20000, cgroup = \"DATA\" }";

@@ -29,7 +29,7 @@ public sealed class MarkedLinesSpec
     public async Task The_last_error_stays_behind_the_output_that_was_written_before_it(int lines)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the order is kept only on Unix");
-        // Which reader runs first is up to the machine, so one run would show little.
+        // The order of the two readers is nondeterministic, so one run would prove little.
         for (var i = 0; i < 25; i++)
         {
             var run = Runs.Of(new ShellWork { Command = $"seq {lines}; echo 'fatal: boom' >&2", MarkStderr = true });
