@@ -41,7 +41,7 @@ public sealed class BlockedSetUpSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_stopped_attempt_ends_although_its_connector_does_not() =>
+    public async Task A_stopped_attempt_ends_although_its_connector_ignores_cancellation() =>
         Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await StopAsync(RunOf(Nats)));
 
     [Fact]

@@ -7,7 +7,7 @@ public sealed class LaunchWarmUpSpec
     [Theory]
     [InlineData("", 0)]
     [InlineData("allow.kinds = [http]", null)]
-    public async Task Starts_a_shell_only_where_the_node_allows_that(string rule, int? exitCode)
+    public async Task Starts_a_shell_only_if_the_node_allows_shell_jobs(string rule, int? exitCode)
     {
         using var node = new RuledNode();
         var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };

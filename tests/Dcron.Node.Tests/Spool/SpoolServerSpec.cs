@@ -45,7 +45,7 @@ public sealed class SpoolServerSpec : IDisposable
     }
 
     [Fact]
-    public async Task Installs_reads_and_removes_the_bytes_of_the_caller()
+    public async Task Installs_reads_and_removes_the_callers_crontab_byte_for_byte()
     {
         await using var server = Start();
         var content = Encoding.Latin1.GetBytes("# caf\u00e9\n" + Line);
@@ -64,7 +64,7 @@ public sealed class SpoolServerSpec : IDisposable
     [InlineData("0 4 * * * true", 1, "missing newline")]
     [InlineData("#\n", 10_001, "maximum number of lines")]
     [InlineData("#", CrontabContent.MaxFileBytes, "maximum number of bytes")]
-    public async Task Checks_the_content_itself_and_keeps_the_old_crontab(string text, int times, string message)
+    public async Task Rejects_invalid_content_and_keeps_the_old_crontab(string text, int times, string message)
     {
         await using var server = Start();
         await SendAsync(new(SpoolCode.Replace, Line));
@@ -91,7 +91,7 @@ public sealed class SpoolServerSpec : IDisposable
     }
 
     [Fact]
-    public async Task Limits_the_connections_of_a_user_and_drops_silent_ones()
+    public async Task Limits_connections_per_user_and_drops_idle_ones()
     {
         await using var server = Start();
         await using var first = await ConnectAsync(SpoolCode.Ok);
@@ -119,7 +119,7 @@ public sealed class SpoolServerSpec : IDisposable
     }
 
     [Fact]
-    public void Does_not_start_for_another_spool_or_without_a_place_for_its_socket()
+    public void Does_not_start_for_a_custom_spool_or_a_missing_socket_directory()
     {
         Assert.Null(SpoolServer.Start(new CrontabSettings { Spool = folder }, Logger.None, clock));
         Assert.Null(SpoolServer.Start(Path.Combine(folder, "missing", "sock"), Folder, Logger.None, clock));

@@ -19,7 +19,7 @@ public sealed class TelemetrySpec
     [InlineData("http://s/otlp/v1/traces  ", Variable, Setting, "metrics=off", "OTEL_LOGS_EXPORTER=none")]
     [InlineData(" http://m/in ", $"{Otlp}METRICS_ENDPOINT=http://m/in")]
     [InlineData("http://v/ http://v/ http://v/v1/logs", Variable, $"{Otlp}PROTOCOL=grpc", $"{Otlp}LOGS_PROTOCOL=http/protobuf")]
-    public void Signals_go_where_settings_say_or_else_variables(string expected, params string[] given)
+    public void Endpoints_come_from_settings_and_otherwise_from_OTEL_variables(string expected, params string[] given)
     {
         var telemetry = Load(given).Telemetry;
 
@@ -31,17 +31,17 @@ public sealed class TelemetrySpec
     [InlineData(0.0, "OTEL_TRACES_SAMPLER=always_off")]
     [InlineData(0.25, "OTEL_TRACES_SAMPLER=parentbased_traceidratio", "OTEL_TRACES_SAMPLER_ARG=0.25")]
     [InlineData(0.5, "OTEL_TRACES_SAMPLER=always_off", "sample-ratio=0.5")]
-    public void Samples_as_it_is_told(double ratio, params string[] given) => Assert.Equal(ratio, Load([Variable, .. given]).Telemetry!.SampleRatio);
+    public void Reads_the_sample_ratio_from_settings_or_OTEL_variables(double ratio, params string[] given) => Assert.Equal(ratio, Load([Variable, .. given]).Telemetry!.SampleRatio);
 
     [Theory]
     [InlineData($"{Otlp}TRACES_PROTOCOL=http/json")]
     [InlineData($"{Otlp}LOGS_ENDPOINT=collector:4317")]
     [InlineData("OTEL_TRACES_SAMPLER=xray")]
-    public void A_variable_that_is_meant_for_others_warns_and_keeps_no_node_from_starting(string variable) =>
+    public void An_unsupported_OTEL_variable_only_causes_a_warning(string variable) =>
         Assert.Contains(variable.Split('=')[0], Assert.Single(Load(Variable, variable).Warnings));
 
     [Fact]
-    public void Wrong_settings_are_refused_all_at_once()
+    public void Reports_all_invalid_settings_at_once()
     {
         var problems = Assert.Throws<ConfigException>(() => Load("endpoint=c:4318", "protocol=udp", "sample-ratio=NaN", "headers=Bearer hush")).Problems;
 
@@ -50,7 +50,7 @@ public sealed class TelemetrySpec
     }
 
     [Fact]
-    public void Credentials_are_not_printed_and_go_to_their_own_collector_alone()
+    public void Credentials_are_never_printed_or_sent_to_another_collector()
     {
         Assert.DoesNotContain("hush", Load(Setting, "headers=key=hush").Printed);
         Assert.Equal("key=hush", Load(Setting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
@@ -58,7 +58,7 @@ public sealed class TelemetrySpec
     }
 
     [Fact]
-    public async Task The_log_arrives_with_its_passwords_masked()
+    public async Task Exports_logs_with_passwords_masked()
     {
         await using var collector = new Collector();
         await collector.StartAsync();
@@ -74,7 +74,7 @@ public sealed class TelemetrySpec
     }
 
     [Fact]
-    public async Task A_batch_is_sent_again_after_a_temporary_refusal()
+    public async Task Retries_a_batch_after_a_transient_HTTP_error()
     {
         await using var collector = new Collector();
         collector.Refusals.Enqueue(503);
@@ -91,7 +91,7 @@ public sealed class TelemetrySpec
     }
 
     [Fact]
-    public async Task A_collector_that_never_answers_holds_up_neither_the_log_nor_the_end()
+    public async Task An_unresponsive_collector_blocks_neither_logging_nor_shutdown()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -111,7 +111,7 @@ public sealed class TelemetrySpec
     }
 
     [Fact]
-    public void The_check_of_the_shipped_queries_sees_what_is_wrong()
+    public void The_shipped_query_check_detects_missing_metrics_and_labels()
     {
         const string query = """sum by (job, kind) (rate(ends_total{job="$job", outcome=~"Lost|lost"}[5m])) / gone""";
 

@@ -13,7 +13,7 @@ public sealed class InitSpec : IAsyncDisposable
     private readonly TestMachine machine = new("a");
 
     [Fact]
-    public async Task Writes_private_files_without_the_token_and_changes_nothing_the_second_time()
+    public async Task Writes_private_files_without_the_token_and_is_idempotent()
     {
         Assert.True(Token.TryParse(TokenIn(await machine.InitAsync()), out var token, out _));
         var written = Written();
@@ -36,7 +36,7 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("--set dcron.http.port=0", 78, "cannot be 0")]
     [InlineData("--set dcron.trust.lifetime=1s", 78, "1m to 825d")]
     [InlineData("--config executor.conf", 78, "must have the scheduler role")]
-    public async Task Says_what_is_wrong_and_leaves_nothing(string options, int code, string said)
+    public async Task Reports_invalid_options_and_writes_no_files(string options, int code, string said)
     {
         var run = await machine.InitAsync(options.Split(' '));
 
@@ -46,7 +46,7 @@ public sealed class InitSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Makes_a_node_that_the_unit_for_systemd_starts_and_that_may_leave_loopback()
+    public async Task The_node_loads_with_the_systemd_unit_arguments_and_may_bind_any_address()
     {
         var unit = await File.ReadAllLinesAsync(Path.Combine(Repository.Root, "packaging", "dcrond.service"));
         var args = unit.Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal)).Split(' ').Skip(1)
@@ -60,7 +60,7 @@ public sealed class InitSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Makes_a_node_that_does_not_start_without_its_own_certificate()
+    public async Task The_node_does_not_start_without_its_own_certificate()
     {
         await using var other = new TestMachine("a");
         Done(await machine.InitAsync());
@@ -80,7 +80,7 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("new", false, true)]
     [InlineData("chosen", false, false)]
     [InlineData("existing", true, true)]
-    public async Task Lets_jobs_inherit_a_minimal_environment_on_a_new_node_only(string node, bool inheritsAll, bool inheritsPath)
+    public async Task Defaults_to_a_minimal_job_environment_only_on_a_new_node(string node, bool inheritsAll, bool inheritsPath)
     {
         const string key = "dcron.executor.inherit-environment";
         if (node == "existing") File.Create(Path.Combine(Directory.CreateDirectory(machine.Data).FullName, "a.starts")).Dispose();
@@ -96,7 +96,7 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("", "dcron.executor.orphans=wait", "wait")]
     [InlineData("", "akka.cluster.roles=scheduler,api", "kill")]
     [InlineData("dcron.executor.orphans = kill", "", "kill")]
-    public async Task Turns_adoption_on_for_an_executor_unless_the_settings_choose(string inFile, string option, string orphans)
+    public async Task Enables_adoption_for_an_executor_unless_configured_otherwise(string inFile, string option, string orphans)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows cannot adopt commands.");
         Done(await machine.InitAsync(["--config", await FileWithAsync(inFile), .. option == "" ? [] : new[] { "--set", option }]));
@@ -105,7 +105,7 @@ public sealed class InitSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Keeps_a_full_environment_that_a_file_asks_for()
+    public async Task Keeps_full_environment_inheritance_if_a_file_sets_it()
     {
         Done(await machine.InitAsync("--config", await FileWithAsync("dcron.executor.inherit-environment = [\"*\"]")));
 
@@ -120,7 +120,7 @@ public sealed class InitSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Makes_a_node_on_SQLite_that_waits_for_none_of_its_old_seeds()
+    public async Task A_SQLite_node_ignores_its_previous_seed_nodes()
     {
         Done(await machine.InitAsync("--set", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.2:4053"));
 
@@ -133,7 +133,7 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("host1", "akka.persistence.etcd.endpoints=http://127.0.0.1:2379", false)]
     [InlineData("host1", "dcron.postgresql.connection-string=Host=db", true)]
     [InlineData("127.0.0.1", "dcron.postgresql.connection-string=Host=localhost", true)]
-    public void Hands_a_store_on_loopback_to_no_other_machine(string host, string setting, bool handedOn)
+    public void Does_not_share_a_loopback_store_address_with_other_machines(string host, string setting, bool handedOn)
     {
         using var loading = new Loading();
         var (own, key) = (loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load(), setting.Split('=')[0]);

@@ -15,7 +15,7 @@ public sealed class ServerTrustSpec
     [InlineData("api", false, true)]
     [InlineData("executor", false, false)]
     [InlineData("api", true, false)]
-    public void Asks_a_node_for_role_and_cluster_also_where_the_machine_knows_its_authority(string role, bool foreign, bool believed)
+    public void Checks_role_and_cluster_even_if_the_system_trusts_the_CA(string role, bool foreign, bool believed)
     {
         var now = TimeProvider.System.GetUtcNow();
         var shown = Pem.WithKey(CertificateAuthority.Create("Ours", now).IssuePem(new NodeIdentity("c1", "a", [role]), [], now, CertificateAuthority.Lifetime));
@@ -24,6 +24,6 @@ public sealed class ServerTrustSpec
     }
 
     [Fact]
-    public void Sends_no_token_of_a_cluster_over_the_network_in_plain_text() =>
+    public void Never_sends_a_cluster_token_over_the_network_in_plain_text() =>
         Assert.Matches("Use https://host1", Assert.Throws<Failure>(() => new ServerTrust(new Uri("http://host1"), Foreign, Nowhere)).Message);
 }

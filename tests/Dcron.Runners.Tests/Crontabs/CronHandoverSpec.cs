@@ -46,7 +46,7 @@ public sealed class CronHandoverSpec : IDisposable
     }
 
     [Fact]
-    public void Touches_crons_files_only_for_crons_paths_however_they_are_spelled()
+    public void Uses_crons_lock_files_only_when_watching_crons_paths_or_links_to_them()
     {
         machine.Settings = new() { System = [machine.At("app")] };
         machine.Start();
@@ -58,7 +58,7 @@ public sealed class CronHandoverSpec : IDisposable
     }
 
     [Fact]
-    public void Starts_reboot_lines_once_per_boot_and_those_of_a_container_once_per_start()
+    public void Runs_reboot_lines_once_per_boot_or_container_start()
     {
         machine.Settings = machine.Settings with { File = machine.Write("crontab", "@reboot container\n") };
         Assert.Equal(3, machine.Start().RebootLines.Length);

@@ -39,7 +39,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Logs_a_misnamed_file_and_a_probable_mistake_without_making_them_problems()
+    public void Logs_misnamed_files_and_hints_without_reporting_problems()
     {
         machine.Write(Jobs, "@daily root date +%F\n");
         foreach (var name in new[] { ".cron", ".dpkg-old", "~" }) machine.Write(Jobs + name, "@daily root b\n");
@@ -51,7 +51,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void A_skipped_file_that_the_cron_of_the_system_would_run_is_a_problem()
+    public void Reports_a_skipped_file_that_the_system_cron_would_run()
     {
         machine.Settings = machine.Settings with { SuggestedFlavor = CronFlavor.Cronie };
         machine.Write(Jobs + ".cron", "@daily root a\n");
@@ -60,7 +60,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Takes_the_lock_of_its_flavor()
+    public void Locks_the_PID_file_of_the_configured_cron_flavor()
     {
         machine.Settings = machine.Settings with { Flavor = CronFlavor.Suse };
         machine.Start();
@@ -82,7 +82,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Repeats_no_reboot_line_that_another_kind_of_cron_has_run()
+    public void Does_not_repeat_reboot_lines_that_another_cron_flavor_ran()
     {
         machine.Write(Jobs, "@reboot root a\n");
         machine.Write("run/cron.reboot", "");
@@ -93,7 +93,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [Theory]
     [InlineData("mv away app", "a")]
     [InlineData("mkdir app", "")]
-    public async Task Keeps_the_jobs_of_a_missing_directory_as_inactive_also_across_a_restart(string remedy, string commands)
+    public async Task Keeps_the_jobs_of_a_missing_directory_inactive_across_a_restart(string remedy, string commands)
     {
         machine.Write("app/jobs", "@daily root a\n");
         machine.Settle();
@@ -109,7 +109,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public async Task Follows_the_swapped_link_of_a_ConfigMap_with_equal_size_and_time()
+    public async Task Detects_a_ConfigMap_symlink_swap_with_equal_size_and_mtime()
     {
         machine.Write("app/..1/jobs", "@daily root a\n");
         machine.Write("app/..2/jobs", "@daily root b\n");
@@ -139,7 +139,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void A_file_that_keeps_changing_delays_the_first_result_by_three_scans_however_slow_they_are()
+    public void A_constantly_changing_file_delays_the_first_result_by_three_scans()
     {
         machine.Write(Alice, "@daily a\n");
         for (var i = 0; i < 4; i++)
@@ -156,7 +156,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData("@daily root a\n", "a")]
     [InlineData("# dcron: once\n@hourly root a\n", "a")]
     [InlineData("@daily root b\n", "a, b")]
-    public void A_missing_file_is_awaited_unless_its_lines_appear_in_another(string other, string commands)
+    public void Briefly_keeps_a_missing_file_unless_its_lines_appear_in_another(string other, string commands)
     {
         var path = machine.Write(Jobs, "@daily root a\n");
         var name = machine.Start().Lines[0].Job.Name;
@@ -174,7 +174,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData("mv app away && ln -s app app", "rm app && mv away app")]
     [InlineData("mv app/jobs away && ln -s jobs app/jobs", "mv away app/jobs")]
     [InlineData("chmod 666 app/jobs", "chmod 644 app/jobs")]
-    public async Task Reboot_lines_start_once_when_their_file_is_first_read_even_after_a_restart(string accident, string repair)
+    public async Task Reboot_lines_run_once_when_their_file_first_becomes_readable(string accident, string repair)
     {
         machine.Write("app/jobs", "@reboot root vpn\n");
         await ShellAsync(accident);
@@ -201,7 +201,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Failed_lookups_remove_nothing()
+    public void Failed_account_lookups_remove_no_jobs()
     {
         machine.Write(Alice, "@daily a\n");
         machine.Write(Jobs, "@daily alice b\n");
@@ -220,7 +220,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void A_new_file_stays_off_until_all_its_users_exist()
+    public void A_new_file_runs_nothing_until_all_its_users_exist()
     {
         machine.Write(Jobs, "@daily root a\n@daily bob b\n");
         Assert.Empty(machine.Start().Lines);
@@ -230,7 +230,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public async Task Read_errors_remove_nothing()
+    public async Task Read_errors_remove_no_jobs()
     {
         machine.Write("app/jobs", "@daily root a\n");
         var name = machine.Start().Lines[0].Job.Name;
@@ -255,7 +255,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData(Alice, "chmod 644 $f", "insecure mode")]
     [InlineData(Alice, "chown 2 $f", "wrong file owner")]
     [InlineData(Alice, "mv $f other; ln -s $PWD/other $f", "symbolic link")]
-    public async Task Stops_a_refused_file_and_keeps_its_jobs(string file, string change, string problem)
+    public async Task Deactivates_but_keeps_the_jobs_of_a_rejected_file(string file, string change, string problem)
     {
         Assert.SkipWhen(change.Contains("chown", StringComparison.Ordinal) && !Account.NodeIsRoot, "needs root on Linux");
         machine.Write(file, "@daily root a\n");
@@ -277,7 +277,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void A_user_gains_nothing_by_copying_roots_file()
+    public void A_user_crontab_cannot_use_the_labels_or_secrets_of_a_system_crontab()
     {
         const string head = "KEY=${secret:db}\n# dcron: once name=billing label=team=billing\n";
         machine.Write("etc/cron.d/alice", $"{head}@daily alice a\n");
@@ -291,7 +291,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_standalone_file_needs_no_mode_and_no_account()
+    public async Task A_standalone_file_needs_neither_secure_permissions_nor_an_account()
     {
         machine.Settings = new() { File = machine.Write("etc/crontab", "@daily a") };
         machine.Facts = machine.Facts with { NodeUid = 54321, FindOwnName = () => null };
@@ -300,7 +300,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Follows_the_machines_zone_and_reports_an_unknown_one()
+    public void Uses_the_machines_time_zone_and_reports_an_unknown_one()
     {
         machine.Write(Alice, "@daily a\n");
         machine.Facts = machine.Facts with { ZoneVariable = "CET-1CEST" };

@@ -14,7 +14,7 @@ public sealed class HttpBodySpec
 
     // A server may do its work while it writes the response, and stop if the client stops reading.
     [Fact]
-    public async Task Is_read_to_its_end_and_keeps_its_head_and_its_tail()
+    public async Task Reads_a_long_body_to_the_end_and_keeps_its_head_and_tail()
     {
         var worked = false;
         await using var server = new OneAnswerServer(async (_, to) =>
@@ -36,7 +36,7 @@ public sealed class HttpBodySpec
     }
 
     [Fact]
-    public async Task Is_read_no_longer_than_the_attempt_may_take()
+    public async Task Stops_reading_an_endless_body_at_the_timeout()
     {
         using var timeout = new CancellationTokenSource();
         await using var server = new OneAnswerServer(async (_, to) =>
@@ -69,7 +69,7 @@ public sealed class HttpBodySpec
 
     [Theory]
     [MemberData(nameof(Answers))]
-    public async Task Is_read_as_it_is_written(string charset, string text, byte[] bytes, string which)
+    public async Task Decodes_the_body_by_its_byte_order_mark_or_charset(string charset, string text, byte[] bytes, string which)
     {
         var head = $"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/plain{(charset is "" ? "" : $"; charset={charset}")}\r\n\r\n";
         await using var server = new OneAnswerServer(async (_, to) =>
@@ -89,7 +89,7 @@ public sealed class HttpBodySpec
     }
 
     [Fact]
-    public async Task What_lies_between_head_and_tail_of_a_long_one_is_not_matched_and_that_is_said()
+    public async Task Reports_that_only_the_head_and_tail_of_a_long_body_were_matched()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer(new string('a', 600_000) + "b" + new string('a', 600_000)));
         var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = "ab" }));

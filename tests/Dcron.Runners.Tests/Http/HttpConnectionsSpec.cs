@@ -14,7 +14,7 @@ public sealed class HttpConnectionsSpec
     private readonly FakeTimeProvider clock = new();
 
     [Fact]
-    public async Task A_busy_server_shares_connections_until_it_is_quiet_again()
+    public async Task Reuses_connections_only_while_the_request_rate_is_high()
     {
         await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
         var work = new HttpWork { Url = server.Url };
@@ -29,7 +29,7 @@ public sealed class HttpConnectionsSpec
     }
 
     [Fact]
-    public async Task A_job_that_opts_out_or_has_other_TLS_options_shares_nothing()
+    public async Task A_job_that_opts_out_or_has_other_TLS_options_gets_a_new_connection()
     {
         await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
         var work = new HttpWork { Url = server.Url };
@@ -46,7 +46,7 @@ public sealed class HttpConnectionsSpec
     [InlineData("GET", null)]
     [InlineData("POST", null)]
     [InlineData("POST", "{}")]
-    public async Task A_request_on_a_shared_connection_that_the_server_drops_fails_and_is_not_repeated(string method, string? body)
+    public async Task A_request_on_a_dropped_shared_connection_fails_without_a_retry(string method, string? body)
     {
         await using var server = new OneAnswerServer(DropAsync) { KeepsAlive = true };
         var work = new HttpWork { Url = server.Url, Method = method, Body = body };

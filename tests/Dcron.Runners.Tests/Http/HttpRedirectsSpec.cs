@@ -24,7 +24,7 @@ public sealed class HttpRedirectsSpec
     [InlineData("303 See Other", "HEAD", "HEAD")]
     [InlineData("307 Temporary Redirect", "POST", "POST")]
     [InlineData("308 Permanent Redirect", "PATCH", "PATCH")]
-    public async Task To_the_same_server_all_goes_along(string status, string method, string then)
+    public async Task A_redirect_to_the_same_server_forwards_all_headers(string status, string method, string then)
     {
         await using var server = Redirecting("/there", status);
 
@@ -36,7 +36,7 @@ public sealed class HttpRedirectsSpec
     }
 
     [Fact]
-    public async Task To_another_server_nothing_goes_along_that_may_be_secret_and_the_output_says_so()
+    public async Task A_redirect_to_another_server_drops_and_reports_sensitive_headers()
     {
         await using var other = new OneAnswerServer(OneAnswerServer.Answer("arrived"));
         await using var server = Redirecting(other.Url + "there", "307 Temporary Redirect");
@@ -52,7 +52,7 @@ public sealed class HttpRedirectsSpec
 
     // A redirect issued by another server is not trusted with the credentials either.
     [Fact]
-    public async Task What_stayed_behind_does_not_come_again_on_the_way_back()
+    public async Task Dropped_headers_are_not_restored_on_a_redirect_back_to_the_origin()
     {
         OneAnswerServer? first = null;
         await using var other = new OneAnswerServer((_, to) => to.WriteAsync(Encoding.ASCII.GetBytes(OneAnswerServer.Answer("", "307 Back", $"Location: {first!.Url}there\r\n"))).AsTask());
@@ -64,7 +64,7 @@ public sealed class HttpRedirectsSpec
     }
 
     [Fact]
-    public async Task A_circle_is_given_up()
+    public async Task Stops_a_redirect_loop_after_ten_redirects()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", "Location: /\r\n"));
         var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
@@ -74,7 +74,7 @@ public sealed class HttpRedirectsSpec
     }
 
     [Fact]
-    public async Task None_is_followed_where_the_job_expects_one()
+    public async Task Does_not_follow_a_redirect_whose_status_is_expected()
     {
         await using var server = Redirecting("/there", "301 Moved");
         Assert.Equal(RunEnd.Succeeded(301), await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedStatus = [301] })));

@@ -12,7 +12,7 @@ public sealed class HttpRunnerSpec
     private readonly HttpRunner runner = new();
 
     [Fact]
-    public async Task Succeeds_with_the_status_as_exit_code_and_the_answer_as_output()
+    public async Task Succeeds_with_the_status_as_exit_code_and_the_response_as_output()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo ü"));
         var run = Runs.Of(new HttpWork { Url = server.Url });
@@ -30,7 +30,7 @@ public sealed class HttpRunnerSpec
     }
 
     [Fact]
-    public async Task Shows_the_headers_of_both_sides_when_asked_to_and_masks_secrets()
+    public async Task Verbose_mode_shows_request_and_response_headers_with_secrets_masked()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo"));
         var run = Runs.Of(new HttpWork { Url = server.Url + "a?b=c", Verbose = true, Headers = Headers(("Authorization", "Bearer hush"), ("X-Api-Token", "hush"), ("X-Name", "ann")) });
@@ -46,7 +46,7 @@ public sealed class HttpRunnerSpec
 
     // The server keeps each connection open but serves no second request on it.
     [Fact]
-    public async Task Asks_on_a_new_connection_each_time()
+    public async Task Sends_each_request_on_a_new_connection()
     {
         var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var server = new OneAnswerServer(async (_, to) =>
@@ -61,7 +61,7 @@ public sealed class HttpRunnerSpec
     }
 
     [Fact]
-    public async Task Says_which_attempt_it_is()
+    public async Task Identifies_the_attempt_in_request_headers()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
         await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
@@ -76,7 +76,7 @@ public sealed class HttpRunnerSpec
     }
 
     [Fact]
-    public async Task Sends_method_headers_and_body_as_the_job_says()
+    public async Task Sends_the_configured_method_headers_and_body()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
         var work = new HttpWork
@@ -101,7 +101,7 @@ public sealed class HttpRunnerSpec
     [InlineData("204 No Content", new[] { 200, 201 }, "status 204, expected 200, 201")]
     [InlineData("204 No Content", new int[0], "")]
     [InlineData("404 Not Found", new[] { 404 }, "")]
-    public async Task Judges_the_status(string status, int[] expected, string reason)
+    public async Task Checks_the_status_against_the_expected_codes(string status, int[] expected, string reason)
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer("", status));
         var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedStatus = [.. expected] }));
@@ -114,7 +114,7 @@ public sealed class HttpRunnerSpec
     [InlineData("(", "the expected body is no regular expression")]
     [InlineData("(([o ]|[k 4])+)+x", "the body does not match")]
     [InlineData("(o)\\1", "can be used here")]
-    public async Task Judges_the_body(string pattern, string reason)
+    public async Task Checks_the_body_against_the_expected_pattern(string pattern, string reason)
     {
         var body = pattern.StartsWith("((", StringComparison.Ordinal) ? string.Concat(Enumerable.Repeat("ok 4", 20)) : "ok 42";
         await using var server = new OneAnswerServer(OneAnswerServer.Answer(body));
@@ -127,7 +127,7 @@ public sealed class HttpRunnerSpec
     [Theory]
     [InlineData("GET")]
     [InlineData("POST")]
-    public async Task Asks_once_though_the_server_closes_without_an_answer(string method)
+    public async Task Does_not_retry_when_the_server_closes_without_a_response(string method)
     {
         await using var server = new OneAnswerServer((_, _) => Task.CompletedTask);
 
@@ -146,21 +146,21 @@ public sealed class HttpRunnerSpec
     }
 
     [Fact]
-    public Task Says_that_nobody_listens() => Fails(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
+    public Task Reports_a_refused_connection() => Fails(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
 
     [Fact]
-    public Task Says_that_a_host_is_unknown() =>
+    public Task Reports_an_unknown_host() =>
         Fails(new HttpWork { Url = "http://no-such-host.invalid/" }, "the host of no-such-host.invalid was not found");
 
     [Fact]
-    public async Task Says_that_the_server_hung_up()
+    public async Task Reports_a_connection_closed_without_a_response()
     {
         await using var server = new OneAnswerServer("");
         await Fails(new HttpWork { Url = server.Url }, "closed the connection without a whole answer");
     }
 
     [Fact]
-    public async Task Says_that_the_answer_broke_off()
+    public async Task Reports_a_truncated_response()
     {
         await using var server = new OneAnswerServer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
         var run = Runs.Of(new HttpWork { Url = server.Url });
@@ -176,7 +176,7 @@ public sealed class HttpRunnerSpec
     [InlineData("http://localhost:1", "GE T", "X", "v", "'GE T' is not an HTTP method")]
     [InlineData("http://localhost:1", "GET", "X Y", "v", "'X Y' is not a header's name")]
     [InlineData("http://localhost:1", "GET", "X", "a\r\nEvil: b", "the value of the header 'X' contains a line end")]
-    public Task Refuses_what_cannot_be_sent(string url, string method, string header, string value, string reason) =>
+    public Task Rejects_an_invalid_URL_method_or_header(string url, string method, string header, string value, string reason) =>
         Fails(new HttpWork { Url = url, Method = method, Headers = Headers((header, value)) }, reason);
 
     [Theory]

@@ -32,21 +32,21 @@ public sealed class HttpTlsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Skips_verification_where_the_job_says_so()
+    public async Task Skips_certificate_verification_if_the_job_disables_it()
     {
         await using var server = Server();
         Assert.Equal(RunEnd.Succeeded(200), await Get(server.Url, HttpTls.Default with { SkipVerify = true }));
     }
 
     [Fact]
-    public async Task Trusts_the_authorities_of_a_file()
+    public async Task Trusts_the_CAs_in_the_CA_file()
     {
         await using var server = Server();
         Assert.Equal(RunEnd.Succeeded(200), await Get(server.Url, HttpTls.Default with { CaFile = Pem("ca.pem", this.server) }));
     }
 
     [Fact]
-    public async Task Trusts_no_others_then()
+    public async Task Rejects_a_server_that_the_CA_file_does_not_cover()
     {
         await using var server = Server();
         using var other = Certificate("localhost");
@@ -54,7 +54,7 @@ public sealed class HttpTlsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Sees_that_the_file_of_authorities_has_changed()
+    public async Task Reloads_a_changed_CA_file()
     {
         await using var server = Server();
         using var other = Certificate("localhost");
@@ -67,7 +67,7 @@ public sealed class HttpTlsSpec : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Shows_a_client_certificate(bool separateKey)
+    public async Task Presents_a_client_certificate(bool separateKey)
     {
         await using var server = Server(askClient: true);
         using var client = Certificate("client");
@@ -81,7 +81,7 @@ public sealed class HttpTlsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Names_what_is_wrong_with_a_file()
+    public async Task Reports_missing_or_invalid_TLS_files()
     {
         using var client = Certificate("client");
         var empty = Write("empty.pem", "nothing");

@@ -20,7 +20,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     public void Dispose() => node.Dispose();
 
     [Fact]
-    public async Task An_attempt_is_in_its_cgroup_before_it_begins_and_has_its_input()
+    public async Task An_attempt_joins_its_cgroup_before_starting_and_still_receives_stdin()
     {
         var work = InFolder("cd attempt-* && [ $(cat cgroup.procs) = $$ ] && grep -h . memory.max cpu.max pids.max ../cgroup.subtree_control && cat");
 
@@ -32,11 +32,11 @@ public sealed class AttemptLimitsSpec : IDisposable
     [InlineData("echo oom 1 > memory.events; kill -9 $$", "killed by SIGKILL: it needed more than the 64MiB of dcron.executor.limits.memory")]
     [InlineData("echo max 3 > pids.events; exit 2", "exit code 2: it wanted more than the 20000 of dcron.executor.limits.processes")]
     [InlineData("echo oom 0 > memory.events; exit 2", "exit code 2")]
-    public async Task Names_the_limit_that_the_cgroup_counted(string command, string reason) =>
+    public async Task Reports_the_limit_that_the_cgroup_events_show_was_hit(string command, string reason) =>
         Assert.Equal((reason, ""), await node.RunAsync(InCgroup, InFolder("cd attempt-* || exit; " + command)));
 
     [Fact]
-    public async Task Steps_aside_itself_and_removes_cgroups_that_have_become_empty()
+    public async Task Moves_the_node_into_a_child_cgroup_and_removes_empty_cgroups()
     {
         node.Write("cgroup.procs", $"{Environment.ProcessId}\n");
         Directory.CreateDirectory(Path.Combine(node.Data, "attempt-of-an-earlier-process"));
@@ -47,7 +47,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Runs_nothing_that_it_could_not_put_into_its_cgroup()
+    public async Task Does_not_start_an_attempt_that_cannot_join_its_cgroup()
     {
         node.Write("gone/cgroup.procs", "");
         node.Write("gone/cgroup.controllers", "pids");
@@ -65,7 +65,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     [InlineData("0::/system.slice/dcrond.service", "/sys/fs/cgroup/system.slice/dcrond.service")]
     [InlineData("0::/system.slice/dcrond.service/dcrond", "/sys/fs/cgroup/system.slice/dcrond.service")]
     [InlineData("0::/", "/sys/fs/cgroup")]
-    public void Finds_the_same_cgroup_after_it_has_stepped_aside(string line, string folder) => Assert.Equal(folder, Cgroups.Find(["1:cpu:/x", line]));
+    public void Finds_the_same_cgroup_after_the_node_moved_into_a_child_cgroup(string line, string folder) => Assert.Equal(folder, Cgroups.Find(["1:cpu:/x", line]));
 
     [Theory]
     [InlineData("/sys/fs/cgroup/system.slice/dcrond.service", "", true)]
@@ -102,7 +102,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Falls_back_on_rlimits_and_says_what_is_lost()
+    public async Task Falls_back_to_rlimits_and_warns_about_unenforced_limits()
     {
         node.Write("cgroup.controllers", "pids\n");
         var greedy = new ShellWork { Arguments = ["dd", "if=/dev/zero", "of=/dev/null", "bs=100M", "count=1"], Environment = RuledNode.Map("LC_ALL=C") };
@@ -114,12 +114,12 @@ public sealed class AttemptLimitsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Ends_what_has_used_up_its_time() => Assert.Equal(
+    public async Task Kills_a_command_that_exceeds_its_CPU_time() => Assert.Equal(
         ("killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time", ""),
         await node.RunAsync("limits.cpu-time = 1s", InFolder("ulimit -c 0; while :; do :; done")));
 
     [Fact]
-    public async Task Lets_a_user_start_no_more_processes()
+    public async Task Enforces_the_process_limit()
     {
         var work = new ShellWork { Command = "echo began; true | true", User = Account.NodeIsRoot ? "daemon" : null };
         Assert.Matches("^began\n.*fork", (await node.RunAsync("limits.processes = 1", work)).Output);

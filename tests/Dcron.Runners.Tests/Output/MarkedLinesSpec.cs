@@ -11,7 +11,7 @@ public sealed class MarkedLinesSpec
     private readonly OutputBuffer output = new();
 
     [Fact]
-    public async Task Keeps_the_lines_of_a_process_whole_and_marks_those_of_standard_error()
+    public async Task Keeps_lines_intact_and_marks_standard_error()
     {
         var command = OperatingSystem.IsWindows()
             ? "echo one two& echo bad>&2& echo worse>&2"
@@ -26,7 +26,7 @@ public sealed class MarkedLinesSpec
     [Theory]
     [InlineData(3000)]
     [InlineData(200_000)]
-    public async Task The_last_error_stays_behind_the_output_that_was_written_before_it(int lines)
+    public async Task A_final_error_appears_after_the_output_written_before_it(int lines)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the order is kept only on Unix");
         // The order of the two readers is nondeterministic, so one run would prove little.
@@ -53,7 +53,7 @@ public sealed class MarkedLinesSpec
     }
 
     [Fact]
-    public void Hides_a_secret_of_several_short_lines()
+    public void Masks_a_secret_that_spans_several_short_lines()
     {
         output.BeginMasking(new SecretMask(SecretForms.Of(["open\nsesame"])));
         var lines = new MarkedLines(output, "! ");
@@ -67,7 +67,7 @@ public sealed class MarkedLinesSpec
     }
 
     [Fact]
-    public void Breaks_an_endless_line_between_characters()
+    public void Splits_an_overlong_line_at_a_character_boundary()
     {
         var lines = new MarkedLines(output, "! ");
 

@@ -26,7 +26,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Keeps_head_and_tail_and_says_what_was_cut()
+    public void Keeps_head_and_tail_and_reports_the_bytes_cut()
     {
         var buffer = new OutputBuffer(10);
         buffer.Append("abcdefghijklmnopqrstuvwxyz");
@@ -34,7 +34,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Keeps_the_same_however_the_writes_are_cut() =>
+    public void The_result_does_not_depend_on_how_writes_are_chunked() =>
         Gen.Select(Gen.Byte.Array[0, 200], Gen.Int[0, 64], Gen.Int[1, 20]).Seeded().Sample((bytes, capacity, step) =>
         {
             var whole = new OutputBuffer(capacity);
@@ -71,7 +71,7 @@ public sealed class OutputBufferSpec
         });
 
     [Fact]
-    public void Replaces_bytes_that_are_no_text()
+    public void Replaces_invalid_UTF8_bytes()
     {
         var buffer = new OutputBuffer();
         buffer.Append([(byte)'a', 0xff, 0xc3, (byte)'b']);
@@ -79,7 +79,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Shows_control_characters_as_pictures_but_keeps_tabs_and_line_ends()
+    public void Replaces_control_characters_with_symbols_except_tabs_and_newlines()
     {
         var buffer = new OutputBuffer();
         buffer.Append("a\0b\u001b[31m\tc\r\nd\u007f\u0085");
@@ -87,7 +87,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Takes_several_writers_at_once()
+    public void Supports_concurrent_writers()
     {
         var buffer = new OutputBuffer(1000);
         Parallel.For(0, 1000, _ => buffer.Append("0123456789"));
@@ -96,7 +96,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Costs_its_cap_at_most()
+    public void Allocates_nothing_once_it_is_full()
     {
         var buffer = new OutputBuffer(100_000);
         var chunk = new byte[64 * 1024];
@@ -108,7 +108,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Is_read_part_by_part_as_it_was_written_however_it_is_cut() =>
+    public void Incremental_reads_return_the_written_text_for_any_chunking() =>
         Gen.Select(Gen.Int[0, 4].Select(i => Letters[i]).Array[0, 60], Gen.Int[0, 80], Gen.Int[4, 20], Gen.Int[1, 9])
             .Seeded().Sample((letters, capacity, most, step) =>
         {
@@ -141,7 +141,7 @@ public sealed class OutputBufferSpec
         });
 
     [Fact]
-    public void Tells_a_late_reader_what_is_not_kept()
+    public void Reports_the_skipped_bytes_to_a_late_reader()
     {
         var buffer = new OutputBuffer(10);
         buffer.Append("abcdefghijklmnopqrstuvwxyz");
@@ -153,7 +153,7 @@ public sealed class OutputBufferSpec
     }
 
     [Fact]
-    public void Holds_back_half_a_character_until_it_is_whole_or_will_never_be()
+    public void Withholds_a_partial_character_until_it_is_complete_or_output_ends()
     {
         var buffer = new OutputBuffer(10);
         buffer.Append([(byte)'a', 0xC3]);
