@@ -41,7 +41,7 @@ public sealed class RunawaySpec
         var story = new Story { Runaway = new RunawayLimits(2, 5) };
         story.Put(Story.Definition("@every 60s"));
         for (var i = 1; i <= 5; i++) RunAndEnd(story, i);
-        // One more that nobody asked for, as another job's end makes it.
+        // One more execution that no user requested, like one that an upstream job triggers.
         story.Fires("x");
         story.Plan();
 
@@ -76,13 +76,13 @@ public sealed class RunawaySpec
         Assert.Null(story.Plan().Job.Pause);
     }
 
-    // An every-second job with whatever happens to an honest one: outages, catch-ups, edits, pauses, failures with retries, a hundred runs a minute.
+    // An every-second job under normal operation: outages, catch-ups, edits, pauses, retries and a hundred manual runs a minute.
     [Fact]
     public void Never_touches_an_honest_job()
     {
         Gen.Select(Gen.Int[0, 7], Gen.Int[1, 4]).Array[10, 25].Seeded().Sample(steps =>
         {
-            // Far less than the default: a hundred runs, and what the schedule asks for, ten times over.
+            // The floor is far below the default. It covers the hundred manual runs, and the factor allows ten times the scheduled rate.
             var story = new Story { Runaway = new RunawayLimits(10, 150) };
             var job = Story.Definition("@every 1s") with
             {

@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>Runs by hand: under the overlap policy or forced, with overrides, repeated, and killed.</summary>
+/// <summary>Manual runs: overlap policy, forcing, overrides, idempotency and kills.</summary>
 public sealed class RunsSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");

@@ -107,7 +107,7 @@ public sealed class SavedJobsSpec
         static AccessToken Token(string id, string name) => new(id, TokenUse.Api, "", new(CallerKind.Token, name, Role.Viewer, []), "", Story.Noon, null);
     }
 
-    // At 12 s: what was due at 10 runs, and what is due at 20 is armed.
+    // At 12 s, the execution due at 10 s is running and the one due at 20 s is armed.
     private static Story Running() => Story.Of(Eager).At(12).Plan();
 
     private static Story Restored(Story before, double at, bool catchesUp = false)

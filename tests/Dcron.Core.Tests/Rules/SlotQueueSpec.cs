@@ -53,7 +53,7 @@ public sealed class SlotQueueSpec
         queue.Note(0, 0, [Waits("a", 0, 0), Waits("b", 0, 1)]);
         var number = queue.GrantNext(Noon).Single().Number;
 
-        // Its node was gone by then, so it does not wait for a slot any more.
+        // The job's node was gone when the grant arrived, so the job no longer waits for a slot.
         queue.Note(0, number, [Runs("a", 0)]);
 
         Assert.Equal(["b"], Granted(queue));
@@ -154,7 +154,7 @@ public sealed class SlotQueueSpec
         Assert.Empty(queue.Queued(Noon));
     }
 
-    // Partitions that act on grants late, crash, and end attempts in any order: what runs never exceeds a limit, and in the end all have run.
+    // Partitions handle grants late, crash, and finish attempts in random order.
     [Fact]
     public void Never_lets_more_run_than_the_limits_say_and_serves_everyone()
     {

@@ -8,7 +8,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>A steady job is a short cut: beside the rules, step by step, it comes to the same events and the same state.</summary>
+/// <summary>Verifies that the fast path produces the same events and state as the general rules, step by step.</summary>
 public sealed class SteadyJobSpec
 {
     private static readonly string[] Schedules = ["* * * * * *", "@every 2s", "*/7 * * * * *"];
@@ -65,7 +65,7 @@ public sealed class SteadyJobSpec
         return story;
     }
 
-    // By all that can be set, so that a field which is added to the state and forgotten by the short cut is found.
+    // Compares every writable property, to detect a new state field that the fast path misses.
     private static void AssertSame(object? ruled, object? steady, string path)
     {
         if (Equals(ruled, steady)) return;

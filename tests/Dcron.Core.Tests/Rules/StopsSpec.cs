@@ -6,7 +6,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>A node that is stopped, for an upgrade or since the cluster threw it out, costs a job no more than one that crashes.</summary>
+/// <summary>Shutting down a node, for an upgrade or after it was downed, affects a job no more than a crash does.</summary>
 public sealed class StopsSpec
 {
     private static readonly JobDefinition EveryMinute = Story.Definition("@every 60s");
@@ -45,7 +45,7 @@ public sealed class StopsSpec
         for (var second = 115; second <= 145; second++) StillStopping(story, second);
         Assert.Empty(story.Skips);
 
-        // It has left, and its next process is there within the time that jobs wait for a node.
+        // The node has left, and restarts within the grace period for finding a node.
         story.At(154).Plan();
         story.Nodes.Add(Story.Node("a", 7));
         story.At(154.5).Plan();

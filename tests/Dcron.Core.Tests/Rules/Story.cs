@@ -11,7 +11,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>One job and a clock, told step by step. The clock starts at 12:00:00 on an ordinary Monday.</summary>
+/// <summary>Drives the scheduling rules for one job with a fake clock, which starts at 12:00:00 on a Monday.</summary>
 internal sealed class Story
 {
     public static readonly DateTimeOffset Noon = new(2026, 3, 2, 12, 0, 0, TimeSpan.Zero);
@@ -32,7 +32,7 @@ internal sealed class Story
 
     public List<JobEvent> Events { get; } = [];
 
-    /// <summary>Jobs that run after this one.</summary>
+    /// <summary>Jobs that depend on this job.</summary>
     public ImmutableArray<JobId> Followers { get; init; } = [];
 
     public IEnumerable<JobEvent.ExecutionPlanned> Planned => Events.OfType<JobEvent.ExecutionPlanned>();
@@ -65,7 +65,7 @@ internal sealed class Story
         return story;
     }
 
-    /// <summary>One that runs after other jobs.</summary>
+    /// <summary>Creates the definition of a job that depends on the given upstream jobs.</summary>
     public static JobDefinition After(AfterOn on, AfterJoin join, params string[] parents) =>
         Definition("@manually") with { Schedule = new AfterSchedule([.. parents.Select(JobId.Of)], on, join) };
 
@@ -94,7 +94,7 @@ internal sealed class Story
 
     public JobReply Run(string suffix) => Ask(new JobCommand.Run(JobId.Of("j"), suffix));
 
-    /// <summary>Plans at this instant, as the scheduler does after everything that happens to a job.</summary>
+    /// <summary>Plans at the current time, as the scheduler does after every change to a job.</summary>
     public Story Plan()
     {
         Rule(_ => { });
@@ -103,7 +103,7 @@ internal sealed class Story
 
     public void StartCluster(TimeSpan doubtGrace) => Take(JobDecisions.ClusterStarted(Job, Context, doubtGrace));
 
-    /// <summary>Something other than the schedule and a person makes it run.</summary>
+    /// <summary>Plans an execution directly, without the schedule or the checks of a manual run.</summary>
     public void Fires(string suffix)
     {
         var e = new JobEvent.ExecutionPlanned(Job.Name, Now, new ExecutionId(Job.Name, Now, suffix), Trigger.Manual, [new PlannedAttempt(Nodes[0].Name, Nodes[0].Incarnation, 1, Now)]);
@@ -121,13 +121,12 @@ internal sealed class Story
 
     public void Refuses(AttemptId id) => Rule(d => Results.RevocationRefused(d, id));
 
-    /// <summary>Every executor answers that it has disarmed what was revoked.</summary>
+    /// <summary>Confirms every pending revocation, as the executors would.</summary>
     public void DisarmsAll()
     {
         foreach (var id in Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id).ToList()) Disarms(id);
     }
 
-    /// <summary>A parent of the job has ended.</summary>
     public void Hears(string parent, double dueSeconds, Outcome outcome = Outcome.Succeeded, long number = 1, string suffix = "") => Rule(d => Joins.Hear(
         d, JobId.Of(parent), 7, [new UndeliveredEnd(number, Noon.AddSeconds(dueSeconds), suffix, outcome, Now, [JobId.Of("j")])]));
 
@@ -140,7 +139,7 @@ internal sealed class Story
         Rule(d => Results.NodeGone(d, gone.Incarnation, stoppedBy: null, Doubt.Expired));
     }
 
-    /// <summary>The node lives, and is to start nothing more.</summary>
+    /// <summary>The node stays alive but gets no new attempts.</summary>
     public void Drains(string node)
     {
         var drained = Nodes.Single(n => n.Name == node);
@@ -150,14 +149,14 @@ internal sealed class Story
 
     public AttemptId First(double dueSeconds, string node = "a") => new(ExecutionId.Scheduled(JobId.Of("j"), Noon.AddSeconds(dueSeconds)), node, 1);
 
-    /// <summary>Due times of the executions that are open, in seconds after noon.</summary>
+    /// <summary>Due times of the open executions, in seconds after noon.</summary>
     public double[] OpenDues => [.. Job.Open.Select(o => Seconds(o.Due)).Order()];
 
     public static double Seconds(DateTimeOffset at) => (at - Noon).TotalSeconds;
 
     public CalendarCatalogue Calendars { get; private set; } = CalendarCatalogue.Empty;
 
-    /// <summary>From here on these are all the calendars, as the scheduler tells it to every job.</summary>
+    /// <summary>Replaces all calendars and notifies the job, as the scheduler does.</summary>
     public Story Know(params CalendarDefinition[] calendars)
     {
         Calendars = CalendarCatalogue.Of(Calendars.Version + 1, calendars);
@@ -173,7 +172,7 @@ internal sealed class Story
 
     public PauseRules Rules { get; private set; } = PauseRules.None;
 
-    /// <summary>The rules have changed, and the job follows.</summary>
+    /// <summary>Replaces the pause rules and applies them to the job.</summary>
     public void Follow(PauseRules rules)
     {
         Rules = rules;

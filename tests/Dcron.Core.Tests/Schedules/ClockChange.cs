@@ -3,10 +3,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>A change of one zone's clocks, from the tz database, all in the past so that it stays true.</summary>
-/// <param name="At">UTC.</param>
-/// <param name="Before">Offset before it.</param>
-/// <param name="After">Offset after it; the same for a moment without a change, taken for comparison.</param>
+/// <summary>A UTC offset transition from the tz database. All are in the past, so database updates do not change them.</summary>
+/// <param name="At">Time of the transition, in UTC.</param>
+/// <param name="Before">Offset before the transition.</param>
+/// <param name="After">Offset after the transition. Unchanged for control cases without a transition.</param>
 internal sealed record ClockChange(string ZoneId, DateTime At, TimeSpan Before, TimeSpan After, string Note)
 {
     public static readonly ClockChange[] All =

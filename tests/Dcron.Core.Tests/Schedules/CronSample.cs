@@ -3,12 +3,12 @@ using CsCheck;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>A cron expression made from sets, so that what it matches is known without parsing it.</summary>
+/// <summary>A cron expression generated from sets of values, so its matches are known without parsing it.</summary>
 internal sealed record CronSample(CronSample.FieldSample[] Fields)
 {
     private static readonly (int Low, int High)[] Bounds = [(0, 59), (0, 23), (1, 31), (1, 12), (0, 6)];
 
-    /// <summary>One field: how it is written, what it matches, and whether it is a star, a range or a step.</summary>
+    /// <summary>A field's text, its matching values, and whether it is a wildcard, range or step.</summary>
     internal sealed record FieldSample(string Text, HashSet<int> Values, bool Repeats);
 
     public string Text => string.Join(' ', Fields.Select(part => part.Text));
@@ -19,7 +19,7 @@ internal sealed record CronSample(CronSample.FieldSample[] Fields)
         wall.Second == 0 && Fields[0].Values.Contains(wall.Minute) && Fields[1].Values.Contains(wall.Hour) && Fields[2].Values.Contains(wall.Day)
         && Fields[3].Values.Contains(wall.Month) && Fields[4].Values.Contains((int)wall.DayOfWeek);
 
-    // Days and months are mostly stars, so that something is due near the change of clocks.
+    // Day and month fields are mostly wildcards, so that there are due times near the clock change.
     public static readonly Gen<CronSample> Any = Gen.Select(
         FieldOf(0, stars: 1), FieldOf(1, stars: 2), FieldOf(2, stars: 20), FieldOf(3, stars: 40), FieldOf(4, stars: 20),
         (minute, hour, day, month, weekday) => new CronSample([minute, hour, day, month, weekday]));

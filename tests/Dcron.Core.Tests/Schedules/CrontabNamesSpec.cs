@@ -7,7 +7,7 @@ public sealed class CrontabNamesSpec
 {
     private const string Lines = "0 4 * * * /opt/backup.sh\n@daily date\n*/5 * * * * curl -s http://x | tee /tmp/y\n";
 
-    // Golden: a name that changed with a release would import every line a second time.
+    // Golden values: if a release changed a name, its line would be imported a second time.
     [Theory]
     [InlineData("0 4 * * * /usr/local/bin/Backup.sh --full", "backup-sh-ac7525c4")]
     [InlineData("0 4 * * * cd /srv && exec run-parts x", "run-parts-6a1868e2")]
