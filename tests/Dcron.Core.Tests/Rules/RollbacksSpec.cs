@@ -40,7 +40,7 @@ public sealed class RollbacksSpec
     }
 
     [Fact]
-    public void A_job_that_was_paused_may_have_been_resumed_in_the_window()
+    public void A_paused_job_does_not_catch_up_the_missing_window_when_resumed()
     {
         var story = Story.Of(Eager);
         story.Pause();
@@ -110,7 +110,7 @@ public sealed class RollbacksSpec
     [InlineData(60, "", false)]
     [InlineData(60, "b1", true)]
     [InlineData(120, "", true)]
-    public void A_dependent_job_is_not_repeated_by_a_parent_that_catches_up(int due, string suffix, bool runs)
+    public void An_upstream_catch_up_does_not_repeat_a_dependent_run(int due, string suffix, bool runs)
     {
         var story = RolledBack(Story.Of(Story.After(AfterOn.Success, AfterJoin.All, "a")), at: 125);
 

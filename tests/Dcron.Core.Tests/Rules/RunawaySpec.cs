@@ -12,7 +12,7 @@ public sealed class RunawaySpec
     private static readonly RunawayLimits Usual = new(10, 1000);
 
     [Fact]
-    public void Pauses_a_job_that_is_run_far_beyond_its_rate_and_says_so()
+    public void Pauses_a_job_that_far_exceeds_its_rate_and_gives_the_reason()
     {
         var story = new Story { Runaway = Usual };
         story.Put(Story.Definition("@every 10s"));
@@ -27,7 +27,7 @@ public sealed class RunawaySpec
     }
 
     [Fact]
-    public void Begins_to_count_anew_with_each_minute()
+    public void Resets_the_count_every_minute()
     {
         var story = new Story { Runaway = new RunawayLimits(1, 10) };
         story.Put(Story.Definition("@manually"));
@@ -36,7 +36,7 @@ public sealed class RunawaySpec
     }
 
     [Fact]
-    public void Holds_what_fires_by_itself_and_refuses_runs_until_somebody_resumes_it()
+    public void Pauses_the_job_and_rejects_manual_runs_until_it_is_resumed()
     {
         var story = new Story { Runaway = new RunawayLimits(2, 5) };
         story.Put(Story.Definition("@every 60s"));
@@ -55,7 +55,7 @@ public sealed class RunawaySpec
     }
 
     [Fact]
-    public void Does_not_count_what_runs_after_others()
+    public void Does_not_count_runs_triggered_by_dependencies()
     {
         var story = new Story { Runaway = new RunawayLimits(1, 10) };
         story.Put(Story.After(AfterOn.Success, AfterJoin.All, "a"));
@@ -67,7 +67,7 @@ public sealed class RunawaySpec
     }
 
     [Fact]
-    public void Is_off_where_the_floor_is_zero()
+    public void Is_disabled_when_the_floor_is_zero()
     {
         var story = new Story { Runaway = new RunawayLimits(10, 0) };
         story.Put(Story.Definition("@manually"));
@@ -78,7 +78,7 @@ public sealed class RunawaySpec
 
     // An every-second job under normal operation: outages, catch-ups, edits, pauses, retries and a hundred manual runs a minute.
     [Fact]
-    public void Never_touches_an_honest_job()
+    public void Never_pauses_a_job_under_normal_operation()
     {
         Gen.Select(Gen.Int[0, 7], Gen.Int[1, 4]).Array[10, 25].Seeded().Sample(steps =>
         {
@@ -113,7 +113,7 @@ public sealed class RunawaySpec
     }
 
     [Fact]
-    public void Does_not_mind_the_hour_that_comes_twice()
+    public void Tolerates_the_repeated_hour_when_daylight_saving_time_ends()
     {
         var job = Story.Definition("* * * * * *") with { Schedule = ScheduleParser.Parse("* * * * * *", "Europe/Berlin", JobId.Of("j")) };
         var story = new Story { Runaway = new RunawayLimits(2, 60), Now = new DateTimeOffset(2026, 10, 25, 0, 59, 0, TimeSpan.Zero) };

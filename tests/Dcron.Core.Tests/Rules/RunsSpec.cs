@@ -20,7 +20,7 @@ public sealed class RunsSpec
     [InlineData(OverlapPolicy.Skip)]
     [InlineData(OverlapPolicy.Queue)]
     [InlineData(OverlapPolicy.Replace)]
-    public void Goes_where_the_next_one_is_armed_so_that_its_executor_sees_both(OverlapPolicy overlap)
+    public void Runs_on_the_node_of_the_next_armed_attempt_to_detect_overlap(OverlapPolicy overlap)
     {
         for (var i = 0; i < 10; i++)
         {
@@ -33,7 +33,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Keeps_for_the_history_no_value_that_is_a_secret_by_its_name()
+    public void Masks_overrides_with_secret_names_in_the_history()
     {
         var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("DB_PASSWORD", "hush").Add("LEVEL", "debug"), ["--full"]);
         var open = new OpenExecution(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), Trigger.Manual, 1, []) { Overrides = overrides };
@@ -47,7 +47,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Says_who_asked_for_it_while_it_is_open_and_in_the_history()
+    public void Records_the_user_who_requested_the_run()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds);
 
@@ -60,7 +60,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Is_refused_while_one_is_due_and_the_policy_is_skip_unless_it_is_forced()
+    public void Is_rejected_by_the_skip_overlap_policy_unless_forced()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Skip });
         story.At(11).Plan();
@@ -75,7 +75,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Takes_nothing_back_that_may_run_beside_it_while_it_waits_for_a_node()
+    public void Revokes_nothing_while_waiting_for_a_node_if_overlap_is_allowed()
     {
         var story = Story.Of(EveryTenSeconds with { Target = Target.AnyOneNode with { Wait = TimeSpan.FromMinutes(10) } });
         story.Nodes = [];
@@ -86,7 +86,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Comes_before_what_is_armed_for_later_on_several_nodes()
+    public void Takes_precedence_over_a_later_armed_multi_node_execution()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = 2 } });
         story.At(5).Run("m1");
@@ -122,7 +122,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Is_the_same_run_for_the_same_key_long_after_it_has_ended_and_refused_for_another_wish()
+    public void An_idempotency_key_returns_the_same_run_and_rejects_different_options()
     {
         var story = Story.OnThreeNodes(Story.Definition("@manually"));
         var first = story.Run("k1");
@@ -140,7 +140,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void A_kill_is_recorded_once_and_nothing_is_tried_again()
+    public void A_kill_is_recorded_once_and_prevents_retries()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Retry = RetryPolicy.None with { Attempts = 5 } });
         story.At(11).Plan();
@@ -156,7 +156,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void A_kill_ends_at_once_what_no_node_has()
+    public void A_kill_immediately_cancels_an_unplaced_execution()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = 2 } });
         story.At(10).Plan().At(20).Plan();
@@ -167,7 +167,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void What_was_killed_ahead_of_its_time_is_not_due_again_after_a_pause_or_an_edit()
+    public void An_execution_killed_early_is_not_replanned_after_a_pause_or_edit()
     {
         var story = Story.Of(EveryTenSeconds);
         Kill(story, story.Job.Open[0].Id);
@@ -180,7 +180,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void A_kill_reaches_what_a_deleted_job_left_running()
+    public void A_running_execution_of_a_deleted_job_can_be_killed()
     {
         var story = Story.Of(EveryTenSeconds);
         story.At(11).Starts(story.First(10));
@@ -190,7 +190,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void What_was_killed_does_not_move_when_its_node_is_lost()
+    public void A_killed_execution_is_not_moved_when_its_node_is_lost()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { OnLost = OnLost.Rerun });
         var first = story.Job.Open[0];

@@ -14,7 +14,7 @@ public sealed class SavedJobsSpec
     private static readonly JobDefinition Eager = Plain with { Misfire = Plain.Misfire with { Policy = CatchUp.All } };
 
     [Fact]
-    public void What_was_due_since_is_skipped_with_its_reason_whatever_the_misfire_policy()
+    public void Skips_due_times_since_the_backup_regardless_of_the_misfire_policy()
     {
         var after = Restored(Running(), at: 45);
 
@@ -24,7 +24,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_catch_up_runs_what_was_only_armed_and_not_what_was_under_way()
+    public void A_catch_up_runs_armed_executions_but_not_those_in_progress()
     {
         var before = Running();
 
@@ -33,7 +33,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void What_was_killed_ahead_of_its_time_stays_so()
+    public void An_execution_killed_early_stays_killed_after_a_restore()
     {
         var before = Running();
         before.Ask(JobCommand.Kill.Asked(before.First(20).Execution, "", ""));
@@ -45,7 +45,7 @@ public sealed class SavedJobsSpec
     public void A_clock_that_is_behind_the_backup_repeats_nothing() => Assert.Equal([20], Restored(Running(), at: 6).OpenDues);
 
     [Fact]
-    public void A_paused_job_stays_paused_and_its_end_brings_nothing_back_from_before_the_restore()
+    public void A_paused_job_stays_paused_and_never_catches_up_pre_restore_runs()
     {
         var before = Running();
         before.Pause();
@@ -58,7 +58,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_backfill_goes_on_only_in_a_catch_up()
+    public void A_backfill_continues_only_if_the_restore_catches_up()
     {
         var before = Story.Of("0 0 * * * *");
         DateTimeOffset[] due = [Story.Noon.AddHours(-2), Story.Noon.AddHours(-1)];
@@ -70,7 +70,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_chain_that_was_half_way_does_not_go_on_and_the_next_one_is_heard()
+    public void Abandons_an_unfinished_chain_and_accepts_new_upstream_results()
     {
         var before = Story.Of(Story.After(AfterOn.Done, AfterJoin.All, "p"));
         before.Pause();
@@ -85,7 +85,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void A_job_that_is_there_is_left_alone()
+    public void An_existing_job_is_not_overwritten()
     {
         var story = Running();
         var there = story.Job;
@@ -96,7 +96,7 @@ public sealed class SavedJobsSpec
     }
 
     [Fact]
-    public void Tokens_come_beside_those_that_there_are_and_revive_none()
+    public void Restored_tokens_are_added_and_revoked_tokens_stay_revoked()
     {
         var book = TokenState.Empty.Apply(new TokenEntry([Token("new", "admin"), Token("gone", "ci") with { RevokedAt = Story.Noon }], []));
 

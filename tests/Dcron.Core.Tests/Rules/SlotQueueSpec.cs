@@ -21,7 +21,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void Gives_no_more_than_there_are_and_tells_who_waits_and_why()
+    public void Grants_up_to_the_limit_and_lists_waiting_executions_with_reasons()
     {
         var queue = Queue(new SlotLimits(2, []));
         queue.Note(0, 0, [Waits("a", 0, 0), Waits("b", 0, 1), Waits("c", 0, 2), Waits("d", 5, 3)]);
@@ -47,7 +47,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void A_grant_that_came_to_nothing_is_given_on()
+    public void An_unused_grant_passes_to_the_next_request()
     {
         var queue = Queue(new SlotLimits(1, []));
         queue.Note(0, 0, [Waits("a", 0, 0), Waits("b", 0, 1)]);
@@ -60,7 +60,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void Those_of_a_full_label_do_not_hold_up_others()
+    public void Jobs_at_a_label_limit_do_not_block_other_jobs()
     {
         var queue = Queue(new SlotLimits(3, [(Db, 1)]));
         queue.Note(0, 0, [Waits("a", 9, 0, db: true), Waits("b", 9, 1, db: true), Waits("c", 0, 2)]);
@@ -70,7 +70,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void One_that_needs_more_than_there_are_takes_all_of_them()
+    public void A_request_larger_than_the_limit_takes_all_slots()
     {
         var queue = Queue(new SlotLimits(2, []));
         queue.Note(0, 0, [Runs("a", 1), Waits("b", 0, 0, weight: 5)]);
@@ -82,7 +82,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void What_gets_free_is_kept_for_one_that_needs_several()
+    public void Reserves_freed_slots_for_a_multi_slot_request()
     {
         var queue = Queue(new SlotLimits(2, []));
         queue.Note(0, 0, [Runs("a", 1), Waits("b", 0, 0, weight: 2), Waits("c", 0, 1)]);
@@ -101,7 +101,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void Keeps_nothing_for_one_that_has_waited_for_too_long()
+    public void Stops_reserving_slots_after_the_reservation_times_out()
     {
         var queue = Queue(new SlotLimits(2, []));
         queue.Note(0, 0, [Runs("hangs", 1), Waits("b", 0, 0, weight: 2), Waits("b2", 0, 0, weight: 2), Waits("c", 0, 1)]);
@@ -111,7 +111,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void Keeps_what_gets_free_for_one_that_needs_several_however_long_that_has_waited_before()
+    public void The_reservation_timeout_starts_when_a_slot_is_first_reserved()
     {
         var queue = Queue(new SlotLimits(2, []));
         queue.Note(0, 0, [Runs("a", 2), Waits("b", 0, 0, weight: 2), Waits("c", 0, 1)]);
@@ -125,7 +125,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void Gives_nothing_before_every_partition_has_told_what_runs()
+    public void Grants_nothing_until_every_partition_has_reported_its_running_attempts()
     {
         var queue = new SlotQueue(new SlotLimits(1, []), 2);
         var (zero, one) = (NameIn(0), NameIn(1));
@@ -141,7 +141,7 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void A_partition_that_comes_up_again_tells_everything_anew()
+    public void A_restarted_partition_replaces_its_earlier_state()
     {
         var queue = Queue(new SlotLimits(1, []));
         queue.Note(0, 0, [Waits("a", 0, 0)]);
@@ -156,7 +156,7 @@ public sealed class SlotQueueSpec
 
     // Partitions handle grants late, crash, and finish attempts in random order.
     [Fact]
-    public void Never_lets_more_run_than_the_limits_say_and_serves_everyone()
+    public void Never_exceeds_a_limit_and_eventually_serves_every_request()
     {
         Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19]).Array[20, 200].Seeded().Sample(steps =>
         {

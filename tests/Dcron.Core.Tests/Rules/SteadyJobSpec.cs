@@ -14,7 +14,7 @@ public sealed class SteadyJobSpec
     private static readonly string[] Schedules = ["* * * * * *", "@every 2s", "*/7 * * * * *"];
 
     [Fact]
-    public void Whatever_it_does_the_rules_do_too()
+    public void The_fast_path_matches_the_general_rules()
     {
         var (steady, declined) = (0, 0);
         for (var seed = 0; seed < 100; seed++)
@@ -33,7 +33,7 @@ public sealed class SteadyJobSpec
     [InlineData("@every 5s", true)]
     [InlineData("@every 15s", false)]
     [InlineData("@daily", false)]
-    public void Only_a_job_with_several_executions_armed_is_steady(string schedule, bool isSteady)
+    public void Only_a_job_with_several_armed_executions_takes_the_fast_path(string schedule, bool isSteady)
     {
         var story = Story.Of(schedule);
 
@@ -41,7 +41,7 @@ public sealed class SteadyJobSpec
     }
 
     [Fact]
-    public void Takes_no_end_from_a_process_that_does_not_have_the_attempt()
+    public void Ignores_a_result_from_a_process_that_does_not_have_the_attempt()
     {
         var story = Story.Of("* * * * * *").At(1);
         var job = SteadyJob.Of(story.Job, story.PlanningContext)!;

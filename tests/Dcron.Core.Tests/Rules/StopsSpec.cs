@@ -15,7 +15,7 @@ public sealed class StopsSpec
 
     [Theory]
     [MemberData(nameof(Policies))]
-    public void What_a_stop_cuts_off_goes_on_as_after_a_crash(OnLost onLost, int attempts)
+    public void An_attempt_interrupted_by_a_shutdown_is_handled_like_a_crash(OnLost onLost, int attempts)
     {
         var (crashed, stopped) = (Running(onLost, attempts, Story.Node("b", 2)), Running(onLost, attempts, Story.Node("b", 2)));
         crashed.At(70).Leaves("a");
@@ -27,7 +27,7 @@ public sealed class StopsSpec
     }
 
     [Fact]
-    public void What_a_node_of_the_first_release_calls_cancelled_since_it_stopped_is_lost()
+    public void A_shutdown_cancellation_from_the_first_release_counts_as_lost()
     {
         var story = Running(OnLost.Rerun, 1);
         story.EndsAs(story.First(60), new AttemptResult(Outcome.Cancelled, null, "the node stopped before it had ended", story.Now, story.Now));
@@ -38,7 +38,7 @@ public sealed class StopsSpec
     }
 
     [Fact]
-    public void What_is_due_while_the_only_node_does_its_last_work_waits_for_it_to_come_back()
+    public void Due_times_wait_while_the_only_node_shuts_down_and_restarts()
     {
         var story = Running(OnLost.Mark, 1);
         story.Drains("a");
@@ -54,7 +54,7 @@ public sealed class StopsSpec
     }
 
     [Fact]
-    public void What_had_been_armed_on_the_only_node_waits_as_well()
+    public void Attempts_armed_on_the_only_node_wait_during_its_shutdown()
     {
         var story = Story.Of(EveryMinute);
         story.At(50).Plan();
@@ -67,7 +67,7 @@ public sealed class StopsSpec
     }
 
     [Fact]
-    public void When_the_node_does_not_come_back_its_work_is_skipped()
+    public void Due_times_are_skipped_if_the_node_does_not_return()
     {
         var story = Running(OnLost.Mark, 1);
         story.Drains("a");
@@ -80,7 +80,7 @@ public sealed class StopsSpec
     }
 
     [Fact]
-    public void A_node_that_could_not_run_the_job_anyway_holds_nothing_up()
+    public void The_shutdown_of_an_ineligible_node_does_not_delay_a_skip()
     {
         var story = Story.Of(EveryMinute with { Target = Target.AnyOneNode with { Tags = Story.Node("", 0, ("gpu", "a100")).Tags } });
         for (var second = 50; second <= 70; second++) StillStopping(story, second);

@@ -12,7 +12,7 @@ public sealed class WaitingSpec
     private static readonly Target Eu = new(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1) { Wait = TimeSpan.FromMinutes(10) };
 
     [Fact]
-    public void Waits_for_a_node_as_long_as_its_target_says_and_then_skips_with_the_reason()
+    public void Skips_with_a_reason_after_the_targets_wait_time()
     {
         var story = new Story { Nodes = [Story.Node("a", 1, ("dc", "us"))] };
         story.Put(Story.Definition("@every 1h") with { Target = Eu });
@@ -27,7 +27,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void Waits_for_a_slot_where_an_edit_puts_it_under_a_limit_after_it_was_armed()
+    public void Waits_for_a_slot_if_an_edit_adds_a_limit_after_arming()
     {
         var story = new Story { Slots = new SlotState(new SlotLimits(0, [(new JobLabel("pool", "x"), 1)])) };
         var job = Story.Definition("@every 5s");
@@ -41,7 +41,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void Runs_when_a_node_comes_however_many_due_times_have_passed()
+    public void Runs_all_waiting_due_times_when_a_node_joins()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu });
@@ -55,7 +55,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void Runs_on_as_many_nodes_as_wanted_once_they_are_there()
+    public void Runs_on_the_requested_number_of_nodes_once_they_join()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu with { Nodes = 2 } });
@@ -68,7 +68,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void A_wait_of_nothing_skips_at_once()
+    public void A_zero_wait_skips_immediately()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu with { Wait = TimeSpan.Zero } });
@@ -77,7 +77,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void A_due_time_that_is_caught_up_waits_from_then_on()
+    public void The_wait_of_a_catch_up_starts_when_it_is_planned()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 1h") with { Target = Eu });
@@ -90,7 +90,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void A_run_that_somebody_asks_for_waits_too()
+    public void A_manual_run_also_waits_for_a_node()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@manually") with { Target = Eu });
@@ -102,7 +102,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void A_pause_gives_up_what_waits()
+    public void A_pause_cancels_waiting_executions()
     {
         var story = new Story { Nodes = [] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu });
@@ -114,7 +114,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void An_edit_lets_it_wait_on_for_what_is_now_asked_for()
+    public void A_waiting_execution_uses_the_edited_target()
     {
         var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] };
         story.Put(Story.Definition("@every 60s") with { Target = Eu with { Nodes = 2 } });
@@ -125,7 +125,7 @@ public sealed class WaitingSpec
     }
 
     [Fact]
-    public void Names_the_nodes_that_came_nearest()
+    public void Names_the_closest_matching_nodes()
     {
         var target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu").Add("disk", "ssd"), 1);
         NodeInfo[] nodes = [Story.Node("a", 1, ("dc", "us")), Story.Node("b", 2, ("dc", "eu"), ("disk", "hdd")), Story.Node("c", 3, ("disk", "ssd"))];

@@ -52,12 +52,12 @@ public sealed class AnchoredScheduleSpec
     [InlineData("1s")]
     [InlineData("1d")]
     [InlineData("10000000d")]
-    public void Ends_with_time(string period) => Assert.Null(Parse($"@every {period} from 2027-01-08", Berlin).Next(DateTimeOffset.MaxValue));
+    public void Has_no_due_time_after_the_maximum_date(string period) => Assert.Null(Parse($"@every {period} from 2027-01-08", Berlin).Next(DateTimeOffset.MaxValue));
 
     [Theory]
     [InlineData("@every 2w from 2027-01-08", "every 14 days from 8 January 2027 at 00:00")]
     [InlineData("@every 90m from 2027-01-08T05:00:30Z", "every 90 minutes from 8 January 2027 at 06:00:30")]
-    public void Is_put_in_words_in_its_zone(string text, string words) =>
+    public void Is_described_in_its_own_time_zone(string text, string words) =>
         Assert.Equal((words, Berlin), (ScheduleWords.Of(Parse(text, Berlin)), ScheduleWords.ZoneOf(Parse(text, Berlin))));
 
     private static Schedule Parse(string text, string? zone) => ScheduleParser.Parse(text, zone, JobId.Of("a"));

@@ -15,7 +15,7 @@ public sealed class CronPropertiesSpec
     private static readonly Gen<int> Start = Gen.Int[-1440, 60];
 
     [Fact]
-    public void Next_agrees_with_brute_force_over_every_change_of_clocks()
+    public void Next_agrees_with_brute_force_across_every_clock_change()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         Gen.Select(CronSample.Any, Change, Start).Seeded().Sample(
@@ -66,7 +66,7 @@ public sealed class CronPropertiesSpec
     [InlineData("Europe/Berlin")]
     [InlineData("Australia/Sydney")]
     [InlineData("Australia/Lord_Howe")]
-    public void The_rule_is_that_of_Cronos_where_its_zone_arithmetic_holds(string zoneId)
+    public void Matches_Cronos_in_zones_that_Cronos_handles_correctly(string zoneId)
     {
         var zone = TimeZones.Find(zoneId)!;
         Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)]).Seeded().Sample(

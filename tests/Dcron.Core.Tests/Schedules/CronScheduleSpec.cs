@@ -29,7 +29,7 @@ public sealed class CronScheduleSpec
     [InlineData("0 0 * * 7", "2026-01-04T00:00:00Z")]
     [InlineData("7,*/20 * * * *", "2026-01-01T00:07:00Z")]
     [InlineData("*,7 5 * * *", "2026-01-01T05:00:00Z")]
-    public void Knows_the_next_due_time(string text, string next) =>
+    public void Computes_the_next_due_time(string text, string next) =>
         Assert.Equal(At(next), Parse(text).Next(At("2026-01-01T00:00:00Z")));
 
     [Theory]
@@ -37,7 +37,7 @@ public sealed class CronScheduleSpec
     [InlineData("2025-12-31T23:59:59.9999999Z", "2026-01-01T00:00:00Z")]
     [InlineData("2026-01-01T00:00:00.0000001Z", "2026-01-01T00:01:00Z")]
     [InlineData("2026-01-01T05:45:30+05:45", "2026-01-01T00:01:00Z")]
-    public void Is_strictly_after_and_in_utc(string after, string next)
+    public void The_next_due_time_is_strictly_later_and_in_UTC(string after, string next)
     {
         foreach (var zone in new[] { null, "UTC", "Asia/Kathmandu" })
         {
@@ -51,7 +51,7 @@ public sealed class CronScheduleSpec
     [InlineData(null)]
     [InlineData("Pacific/Apia")]
     [InlineData("America/New_York")]
-    public void Has_an_answer_at_both_ends_of_the_calendar(string? zone)
+    public void Handles_the_minimum_and_maximum_dates(string? zone)
     {
         Assert.NotNull(Parse("0 0 * * *", zone).Next(DateTimeOffset.MinValue));
         Assert.Null(Parse("0 0 * * *", zone).Next(DateTimeOffset.MaxValue));
@@ -59,7 +59,7 @@ public sealed class CronScheduleSpec
     }
 
     [Fact]
-    public void Reads_the_text_in_its_zone()
+    public void Evaluates_the_expression_in_its_time_zone()
     {
         var schedule = Parse("0 9 * * MON", "Asia/Kathmandu");
         Assert.Equal(At("2026-01-05T03:15:00Z"), schedule.Next(At("2026-01-01T00:00:00Z")));

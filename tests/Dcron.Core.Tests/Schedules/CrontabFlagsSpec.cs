@@ -50,7 +50,7 @@ public sealed class CrontabFlagsSpec
     [InlineData("@daily -n date", true, CrontabSeverity.Error, "'-n' is not a valid user name")]
     [InlineData("@daily -x date", null, CrontabSeverity.Warning, "'-x' is not one of the flags")]
     [InlineData("@daily deploy -n /srv/run.sh", null, CrontabSeverity.Warning, "if it is a user name followed by a flag")]
-    public void A_doubtful_line_has_a_note(string line, bool? system, CrontabSeverity severity, string message)
+    public void An_invalid_or_ambiguous_line_gets_a_diagnostic(string line, bool? system, CrontabSeverity severity, string message)
     {
         var note = Assert.Single(Read(line, system).Notes);
 

@@ -21,10 +21,10 @@ public sealed class CrontabFormatSpec
     [InlineData("0 0 3 * * * root /usr/bin/backup", CrontabFormat.System)]
     [InlineData("0 0 3 * * * /usr/bin/backup", CrontabFormat.User)]
     [InlineData("", CrontabFormat.User)]
-    public void Finds_out_whether_lines_name_their_account(string text, CrontabFormat format) => Assert.Equal(format, CrontabReader.Read(text, new CrontabOptions()).Format);
+    public void Detects_whether_a_crontab_has_a_user_column(string text, CrontabFormat format) => Assert.Equal(format, CrontabReader.Read(text, new CrontabOptions()).Format);
 
     [Fact]
-    public void Runs_each_line_of_a_system_crontab_as_its_account_without_being_told()
+    public void A_detected_system_crontab_runs_each_line_as_its_user()
     {
         var import = CrontabReader.Read("17 *\t* * *\troot\tcd / && run-parts /etc/cron.hourly\n25 6 * * *\tbackup\t/usr/bin/backup", new CrontabOptions());
 
@@ -41,7 +41,7 @@ public sealed class CrontabFormatSpec
         "a crontab line has five time fields, but this one seems to have six")]
     [InlineData("0 0 3 * * * root /usr/bin/backup", null, "write '0 3 * * *'")]
     [InlineData("0 4 * * * $HOME/bin/x arg", true, "'$HOME/bin/x' is not a valid user name")]
-    public void Refuses_a_line_that_it_would_have_to_guess(string text, bool? system, string message)
+    public void Rejects_an_ambiguous_line(string text, bool? system, string message)
     {
         var import = CrontabReader.Read(text, new CrontabOptions(system));
 
@@ -56,11 +56,11 @@ public sealed class CrontabFormatSpec
     [InlineData("0 0 9 ? * 2-6 * /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI'")]
     [InlineData("30 0 9 ? * 2-6 /opt/x", "cannot hold its seconds or years")]
     [InlineData("0 0 9 ? * 0 /opt/x", "without its seconds, it is '0 9 ? * 0'")]
-    public void Advises_on_six_fields_in_their_own_dialect(string line, string advice) => Assert.Contains(
+    public void Suggests_a_five_field_translation_of_Quartz_and_AWS_expressions(string line, string advice) => Assert.Contains(
         CrontabReader.Read(line, new CrontabOptions(System: false)).Notes, note => note.Message.Contains(advice, StringComparison.Ordinal));
 
     [Fact]
-    public void Does_what_it_is_told_with_a_line_that_fits_both()
+    public void An_explicit_format_resolves_an_ambiguous_line()
     {
         const string line = "0 4 * * * myapp /srv/run.sh";
         Assert.Equal("/srv/run.sh", Command(new CrontabOptions(System: true)));

@@ -20,7 +20,7 @@ public sealed class CrontabMergeSpec
         """;
 
     [Fact]
-    public void An_unchanged_line_keeps_everything_that_was_edited()
+    public void An_unchanged_line_keeps_all_manual_edits()
     {
         var edited = EditedAfterImport();
 
@@ -28,7 +28,7 @@ public sealed class CrontabMergeSpec
     }
 
     [Fact]
-    public void What_the_file_sets_wins()
+    public void Values_from_the_file_override_manual_edits()
     {
         var merged = CrontabMerge.Apply(Line("0 4 * * * -s cat%in", Variables.Replace("Asia/Tokyo", "Europe/Oslo")), EditedAfterImport());
 
@@ -40,7 +40,7 @@ public sealed class CrontabMergeSpec
     }
 
     [Fact]
-    public void What_is_removed_from_the_file_goes_away()
+    public void Settings_removed_from_the_file_are_removed_from_the_job()
     {
         var before = CrontabMerge.Apply(Line("0 3 * * * -s cat%in", Variables), null);
 
@@ -48,7 +48,7 @@ public sealed class CrontabMergeSpec
     }
 
     [Fact]
-    public void A_job_without_a_record_is_unchanged_by_its_line_and_loses_removed_variables()
+    public void A_job_without_an_import_record_changes_only_if_its_line_does()
     {
         var released = Line("0 3 * * * cat%in", Variables).Definition with { Timeout = TimeSpan.FromMinutes(1) };
 
@@ -58,7 +58,7 @@ public sealed class CrontabMergeSpec
     }
 
     [Fact]
-    public void Only_a_specified_time_zone_moves_an_existing_job()
+    public void Only_an_explicit_time_zone_changes_that_of_an_existing_job()
     {
         Assert.Equal("Asia/Tokyo", ZoneAfter(new CrontabOptions(MachineZone: "Europe/Oslo")));
         Assert.Equal("Europe/Oslo", ZoneAfter(new CrontabOptions(TimeZone: "Europe/Oslo")));
@@ -83,7 +83,7 @@ public sealed class CrontabMergeSpec
     [InlineData("")]
     [InlineData("[1]")]
     [InlineData("""{"job": 1, "fields": 2}""")]
-    public void A_damaged_record_counts_as_none(string record)
+    public void A_corrupt_import_record_is_ignored(string record)
     {
         var job = CrontabMerge.Apply(Line("@daily date"), null, "app");
         job = job with { Foreign = job.Foreign.SetItem("crontab", record) };
@@ -101,7 +101,7 @@ public sealed class CrontabMergeSpec
     }
 
     [Fact]
-    public void An_export_does_not_report_the_record_as_lost() =>
+    public void An_export_does_not_warn_about_omitting_the_import_record() =>
         Assert.Empty(CrontabWriter.Write([CrontabMerge.Apply(Line("@daily date"), null, "app")], system: false).Notes);
 
     private static CrontabJob Line(string line, string variables = "", CrontabOptions? options = null) =>

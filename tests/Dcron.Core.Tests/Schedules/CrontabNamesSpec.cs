@@ -17,13 +17,13 @@ public sealed class CrontabNamesSpec
     [InlineData("@daily (date; uptime) > /tmp/x", "date-d4b980b9")]
     [InlineData("@daily [ -d / ]", "job-01efd6ce")]
     [InlineData("@daily ünïcode", "n-code-785c7c72")]
-    public void A_name_comes_from_the_line_alone(string line, string name) => Assert.Equal(name, Names(line).Single());
+    public void A_job_name_depends_only_on_its_line(string line, string name) => Assert.Equal(name, Names(line).Single());
 
     [Theory]
     [InlineData("/bin/bash -l -c 'cd /app && RAILS_ENV=production bundle exec rake db:clean --silent'", "rake-db-clean", "bash")]
     [InlineData("/bin/bash -l -c 'cd /app && bundle exec bin/rails runner -e production Report.send'", "rails-runner", "bash")]
     [InlineData("sh /opt/backup.sh", "backup-sh", "sh")]
-    public void A_shell_is_named_after_what_it_runs_unless_its_job_exists_under_the_former_name(string command, string slug, string formerSlug)
+    public void A_shell_wrapper_is_named_after_its_command_unless_already_imported(string command, string slug, string formerSlug)
     {
         // The hash is that of release 0.2.0.
         var (twice, hash) = ($"@daily {command}\n@daily {command}\n", $"{StableHash.Of($"@daily\n\n{command}") >> 32:x8}");
@@ -34,7 +34,7 @@ public sealed class CrontabNamesSpec
     }
 
     [Fact]
-    public void Importing_twice_names_the_same_jobs() => Assert.Equal(Names(Lines), Names(Lines));
+    public void Importing_twice_produces_the_same_names() => Assert.Equal(Names(Lines), Names(Lines));
 
     [Fact]
     public void Other_lines_and_variables_change_no_name()
@@ -44,7 +44,7 @@ public sealed class CrontabNamesSpec
     }
 
     [Fact]
-    public void Schedule_user_and_command_each_make_another_name()
+    public void Schedule_user_and_command_each_affect_the_name()
     {
         var names = Names("0 4 * * * root date\n1 4 * * * root date\n0 4 * * * joe date\n0 4 * * * root date -u\n", new CrontabOptions(System: true));
         Assert.Equal(4, names.Distinct().Count());
@@ -52,17 +52,17 @@ public sealed class CrontabNamesSpec
     }
 
     [Fact]
-    public void The_same_line_again_has_a_number()
+    public void Duplicate_lines_get_a_numeric_suffix()
     {
         var names = Names("@daily date\n@daily date\n@daily  date\n");
         Assert.Equal([names[0], names[0] + "-2", names[0] + "-3"], names);
     }
 
     [Fact]
-    public void A_prefix_comes_first() => Assert.StartsWith("web-date-", Names("@daily date", new CrontabOptions(Prefix: "web-")).Single(), StringComparison.Ordinal);
+    public void Prepends_the_prefix_to_the_name() => Assert.StartsWith("web-date-", Names("@daily date", new CrontabOptions(Prefix: "web-")).Single(), StringComparison.Ordinal);
 
     [Fact]
-    public void A_pinned_name_is_taken_as_it_is_for_the_next_line_only()
+    public void A_pinned_name_applies_verbatim_to_the_next_line_only()
     {
         var names = Names("# dcron: name=nightly\n\n# why\n@daily date\n@daily uptime\n", new CrontabOptions(Prefix: "web-"));
         Assert.Equal("nightly", names[0]);
@@ -70,7 +70,7 @@ public sealed class CrontabNamesSpec
     }
 
     [Fact]
-    public void A_pinned_name_cannot_be_taken_twice()
+    public void A_pinned_name_cannot_be_used_twice()
     {
         var import = CrontabReader.Read("# dcron: name=a\n@daily date\n# dcron: name=a\n@daily uptime\n", new CrontabOptions());
         Assert.Single(import.Jobs);
