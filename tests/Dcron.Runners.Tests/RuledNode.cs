@@ -7,7 +7,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Tests;
 
-/// <summary>The runners of a node with a data folder and settings of its own. It never looks for the machine's cgroups.</summary>
+/// <summary>The runners of a node with its own data directory and settings. It never looks for the machine's cgroups.</summary>
 internal sealed class RuledNode : IDisposable
 {
     public RuledNode()
@@ -22,7 +22,7 @@ internal sealed class RuledNode : IDisposable
 
     public List<string> Warnings { get; } = [];
 
-    /// <param name="pairs">Each as name=value.</param>
+    /// <param name="pairs">Entries in the form name=value.</param>
     public static ImmutableSortedDictionary<string, string> Map(params string[] pairs) =>
         pairs.Select(pair => pair.Split('=', 2)).ToImmutableSortedDictionary(pair => pair[0], pair => pair[1]);
 
@@ -34,7 +34,7 @@ internal sealed class RuledNode : IDisposable
         return file;
     }
 
-    /// <param name="settings">Within <c>dcron.executor</c>; DATA stands for the folder.</param>
+    /// <param name="settings">HOCON within <c>dcron.executor</c>. DATA is replaced with the data directory.</param>
     public NodeRules Rules(string settings)
     {
         var own = $"dcron.data-dir = \"DATA\"\ndcron.executor {{\nlimits.cgroup = off\n{settings}\n}}".Replace("DATA", Data, StringComparison.Ordinal);
@@ -42,7 +42,7 @@ internal sealed class RuledNode : IDisposable
         return NodeRules.Of(options, Variables.GetValueOrDefault, Warnings.Add);
     }
 
-    /// <returns>The reason is empty for a success.</returns>
+    /// <returns>The failure reason, which is empty on success, and the output.</returns>
     public Task<(string Reason, string Output)> RunAsync(string settings, WorkSpec work, params string[] labels)
     {
         var run = Runs.Of(work);

@@ -7,7 +7,7 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Tests;
 
-/// <summary>Attempts to run, and patience with a limit.</summary>
+/// <summary>Helpers that create test runs and await them with a timeout.</summary>
 internal static class Runs
 {
     public const string Node = "n1";
@@ -19,7 +19,7 @@ internal static class Runs
         return new Run(attempt, Node, new OutputBuffer(outputCapacity), TimeProvider.System);
     }
 
-    /// <summary>The end of the run, which must come before the deadline.</summary>
+    /// <summary>Runs the attempt and returns its result, or throws on timeout.</summary>
     public static Task<RunEnd> EndOf(IWorkRunner runner, Run run, CancellationToken stop = default) =>
         runner.RunAsync(run, stop).AsTask().WaitAsync(Patience, TimeProvider.System);
 

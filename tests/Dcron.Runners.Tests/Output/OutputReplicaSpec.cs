@@ -19,7 +19,7 @@ public sealed class OutputReplicaSpec
                 var text = string.Concat(random.GetItems(["a", "b", "c", "ö", "漢", "🚀", "\n"], random.Next(random.Next(4) == 0 ? capacity + 5 : 4)));
                 original.Append(text);
                 if (random.Next(3) > 0) continue;
-                // A successor starts with nothing.
+                // A restarted node begins with an empty replica.
                 if (random.Next(5) == 0) (replica, sent) = (new OutputBuffer(capacity), 0);
 
                 var pieces = original.Since(sent);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>The ways of macOS, taken on any Unix: real processes with this system's numbers and what macOS lacks, and structs as it lays them out.</summary>
+/// <summary>Tests the macOS code paths on any Unix: real processes with the host's constants but without the features that macOS lacks, and structs in the macOS layout.</summary>
 public sealed class MacPathsSpec
 {
     private static readonly Unix AsMac = Unix.Current with { HasProc = Unix.MacOS.HasProc, HasSetpriv = Unix.MacOS.HasSetpriv };

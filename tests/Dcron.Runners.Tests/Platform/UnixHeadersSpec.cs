@@ -5,7 +5,7 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>A C compiler holds the numbers and layouts that Dcron passes to the C library against that library's headers.</summary>
+/// <summary>Uses a C compiler to check the constants and struct layouts that Dcron passes to libc against the libc headers.</summary>
 [SystemTest]
 public sealed class UnixHeadersSpec
 {

@@ -7,7 +7,7 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>Command lines and output of Windows, as far as they are text. Real processes are in Dcron.System.Tests.</summary>
+/// <summary>Tests the text handling of Windows command lines and output. Dcron.System.Tests covers real processes.</summary>
 public sealed class WindowsTextSpec
 {
     [Fact]
@@ -17,7 +17,7 @@ public sealed class WindowsTextSpec
         string[] parts = ["", "a", " ", "\"", "\\", "\t"];
         string[] arguments = [.. from a in parts from b in parts from c in parts from d in parts select a + b + c + d];
 
-        // On Unix .NET takes a line apart by the rules of Windows.
+        // Even on Unix, .NET splits a command line by the Windows rules.
         var start = new ProcessStartInfo("printf", WindowsArguments.Join(["%s|", .. arguments])) { RedirectStandardOutput = true, UseShellExecute = false };
         using var printf = Process.Start(start)!;
 

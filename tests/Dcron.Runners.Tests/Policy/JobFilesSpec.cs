@@ -33,7 +33,7 @@ public sealed class JobFilesSpec : IDisposable
     public async Task Refuses_the_keys_secrets_and_databases_of_the_node_also_through_a_link(string field)
     {
         node.Variables["CREDENTIALS_DIRECTORY"] = Path.Combine(node.Data, "credentials");
-        // The secrets come first: the node has no certificate until the folder "trust" exists.
+        // Test the secrets first, because the node has no certificate until the "trust" directory exists.
         foreach (var name in (string[])["secrets/a", "credentials/a", "journal.db", "trust/node.pem", "node.conf"])
         {
             var link = File.CreateSymbolicLink(Path.Combine(node.Data, Path.GetRandomFileName()), node.Write(name, "private"));

@@ -24,18 +24,18 @@ internal sealed class PamMachine : IDisposable
 
     public ShellRunner Runner { get; }
 
-    /// <summary>Writes a service that permits everything that these lines do not refuse.</summary>
+    /// <summary>Writes a PAM service file that permits everything the given lines do not deny.</summary>
     public void Service(string lines = "", string name = "cron") =>
         Node.Write($"pam.d/{name}", $"auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n{lines}\n");
 
-    /// <summary>A line that runs a script when the session opens and when it closes.</summary>
+    /// <summary>Returns a PAM line that runs a script when the session opens and closes.</summary>
     public string Hook(string script) => $"session required pam_exec.so /bin/sh {Node.Write("hook", $"cd {Node.Data}\n{script}")}";
 
     public string Read(string name) => Path.Combine(Node.Data, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
 
     public void Dispose() => Node.Dispose();
 
-    /// <summary>Lets the test program stand in for dcrond, on its main thread.</summary>
+    /// <summary>Lets the test program act as dcrond's PAM wrapper, on its main thread.</summary>
     [ModuleInitializer]
     internal static void RunAsWrapper()
     {
