@@ -15,7 +15,7 @@ public sealed class RunnerSetSpec
     }
 
     [Fact]
-    public async Task Fails_work_of_an_unknown_kind_and_names_those_it_knows()
+    public async Task Fails_an_unknown_work_kind_and_lists_the_supported_kinds()
     {
         var end = await new RunnerSet(new NoopRunner()).RunAsync(Runs.Of(new HttpWork { Url = "http://localhost" }), default);
         Assert.Equal(Outcome.Failed, end.Outcome);
@@ -26,7 +26,7 @@ public sealed class RunnerSetSpec
     [Theory]
     [InlineData("", "executor 'kafka' is not present: Dcron runs shell and http")]
     [InlineData("the command has an open quote", "the command has an open quote")]
-    public async Task Fails_foreign_work_and_says_why(string reason, string said)
+    public async Task Fails_foreign_work_with_a_reason(string reason, string said)
     {
         var end = await RunnerSet.All().RunAsync(Runs.Of(new ForeignWork { Executor = "kafka", Reason = reason }), default);
         Assert.Equal(RunEnd.Failed(said), end);
@@ -35,14 +35,14 @@ public sealed class RunnerSetSpec
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Turns_a_fault_of_a_runner_into_a_failure(bool late)
+    public async Task Turns_a_runner_exception_into_a_failed_result(bool late)
     {
         var end = await new RunnerSet(new Faulty(late)).RunAsync(Runs.Of(new NoopWork()), default);
         Assert.Equal(RunEnd.Failed("The runner of 'noop' failed with InvalidTimeZoneException: oh"), end);
     }
 
     [Fact]
-    public void Runs_no_op_work_at_once_and_without_allocating()
+    public void Runs_no_op_work_synchronously_without_allocating()
     {
         var runners = RunnerSet.All();
         var run = Runs.Of(new NoopWork());

@@ -38,7 +38,7 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData("")]
     [InlineData("output-file-limit = 0B")]
     [InlineData("output-file-limit = 1288895B")]
-    public async Task The_file_has_the_whole_output_and_the_history_its_limit(string settings)
+    public async Task The_file_has_the_whole_output_while_the_history_is_truncated(string settings)
     {
         var ended = await RunAsync(Shell("seq 200000"), settings);
 
@@ -47,7 +47,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task The_history_names_the_file_if_it_is_not_to_keep_the_output() =>
+    public async Task The_history_has_only_the_file_path_if_output_is_not_kept_there() =>
         Assert.Equal(Log, (await RunAsync(Shell("seq 200000", inHistory: false))).Output.ToText());
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task At_the_limit_the_file_says_so_and_the_command_continues()
+    public async Task Truncates_the_file_with_a_note_at_the_limit_and_the_command_continues()
     {
         var ended = await RunAsync(Shell("yes € | head -200000 | tr -d '\\n'; echo end", inHistory: false), "output-file-limit = 1KiB");
 
@@ -98,7 +98,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task Two_names_of_one_folder_share_the_file()
+    public async Task Two_paths_to_one_directory_share_the_file()
     {
         var link = Directory.CreateSymbolicLink(Path.Combine(node.Data, "link"), Directory.CreateDirectory(Folder).FullName).FullName;
 
@@ -109,7 +109,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_link_under_the_name_is_replaced_and_not_followed()
+    public async Task A_symlink_at_the_file_path_is_replaced_and_not_followed()
     {
         var other = node.Write("logs/other", "as it was");
         File.CreateSymbolicLink(Log, other);
@@ -120,7 +120,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_that_became_a_link_after_the_check_is_not_touched()
+    public async Task A_directory_that_became_a_symlink_after_the_check_is_not_written_to()
     {
         var run = Shell("echo output", inHistory: false);
         var files = OutputFile.AllOf(run.Attempt, node.Rules("allow.folders = [\"DATA/logs\"]").Allow);
@@ -137,7 +137,7 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData("rm $0")]
     [InlineData("mv $0 $0.collected")]
     [InlineData("rm -r $(dirname $0)")]
-    public async Task A_file_that_was_collected_meanwhile_is_written_again_whole(string collect)
+    public async Task A_file_moved_or_deleted_during_the_run_is_rewritten_in_full(string collect)
     {
         var ended = await RunAsync(Shell($"echo 0; until [ -s {Log} ]; do sleep 0.02; done; sh -c '{collect}' {Log}; seq 200000", inHistory: false));
 
@@ -177,7 +177,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_slow_disk_holds_the_command_back_and_loses_nothing()
+    public async Task A_slow_disk_applies_backpressure_and_loses_no_output()
     {
         var run = OnHungDisk("seq 200000");
         var running = Runs.EndOf(new ShellRunner(), run);
@@ -191,7 +191,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_hung_disk_is_given_up_and_the_command_continues()
+    public async Task A_write_to_a_hung_disk_times_out_and_the_command_continues()
     {
         var run = OnHungDisk("seq 200000");
         var running = Runs.EndOf(new ShellRunner(), run);
@@ -234,7 +234,7 @@ public sealed class OutputFileSpec : IDisposable
     [Theory]
     [InlineData(null, "/logs/a.log")]
     [InlineData("full", $"output{NotCopied}/logs: full]\n")]
-    public void A_result_that_an_earlier_process_recorded_gets_the_same_history(string? failure, string expected)
+    public void A_result_recorded_by_an_earlier_process_yields_the_same_history_output(string? failure, string expected)
     {
         var run = Of(new ShellWork(), new OutputCopy(OutputPlace.File, "/logs", InHistory: false));
         run.Output.Append("output");
@@ -244,7 +244,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public void A_shim_is_told_everything_about_a_file()
+    public void All_output_file_properties_survive_serialization_to_the_shim()
     {
         var file = new OutputFile(Shell("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real") { Limit = 1L << 40, IsPrivate = true, Owner = (0, 2) };
         var launch = new Launch("/bin/true", [], null, "/", new Dictionary<string, string>(), null);
@@ -254,7 +254,7 @@ public sealed class OutputFileSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_shim_reports_the_end_once_the_file_is_complete()
+    public async Task A_shim_reports_the_result_once_the_file_is_complete()
     {
         var launch = new Launch("/bin/sh", ["-c", "seq 200000"], null, "/", new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" }, null);
         var files = OutputFile.AllOf(Shell("").Attempt, NodeRules.Default.Allow);

@@ -6,7 +6,7 @@ namespace Dcron.Runners.Tests.Output;
 public sealed class OutputReplicaSpec
 {
     [Fact]
-    public void A_replica_reads_like_the_original_however_seldom_it_is_updated()
+    public void A_replica_matches_the_original_at_any_update_frequency()
     {
         for (var seed = 0; seed < 2000; seed++)
         {

@@ -8,14 +8,14 @@ public sealed class BootClockSpec
     private readonly BootClock clock = new();
 
     [Fact]
-    public async Task Goes_forward()
+    public async Task Advances_over_time()
     {
         var start = clock.Milliseconds;
         await Runs.Until(() => clock.Milliseconds > start, "the clock moves");
     }
 
     [Fact]
-    public void Agrees_with_the_uptime_that_Linux_tells()
+    public void Agrees_with_the_Linux_uptime()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "reads /proc/uptime");
         var seconds = double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);

@@ -20,7 +20,7 @@ public sealed class MacPathsSpec
     public MacPathsSpec() => Assert.SkipWhen(OperatingSystem.IsWindows(), "processes of Unix");
 
     [Fact]
-    public async Task Stops_the_process_group_and_does_not_reach_what_has_left_it()
+    public async Task Stops_the_process_group_but_not_processes_that_left_it()
     {
         using var stop = new CancellationTokenSource();
         var run = Runs.Of(new ShellWork { Shell = "bash", Command = "sleep 600 & echo $!; set -m; sleep 600 >&- 2>&- & echo $!; wait" });
@@ -51,7 +51,7 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
-    public async Task Knows_an_orphan_by_number_and_start_and_ends_its_group()
+    public async Task Identifies_an_orphan_by_PID_and_start_time_and_kills_its_group()
     {
         var run = Runs.Of(new ShellWork { Command = "echo $$; sleep 600 & echo $!; wait" });
         var ending = Runs.EndOf(runner, run);
@@ -69,7 +69,7 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
-    public async Task Runs_as_its_own_user_and_as_no_other()
+    public async Task Runs_jobs_only_as_the_nodes_own_user()
     {
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = "true", User = Environment.UserName })));
         var other = await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = "true", User = "daemon" }));
@@ -77,7 +77,7 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
-    public async Task Refuses_limits_of_memory_that_it_would_not_hold()
+    public async Task Rejects_memory_limits_that_it_cannot_enforce()
     {
         var work = new ShellWork { Command = "true" };
         var run = Runs.Of(work);
@@ -88,7 +88,7 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
-    public void Tells_one_boot_from_another_by_the_clocks()
+    public void Distinguishes_boots_by_wall_clock_and_uptime()
     {
         var clock = new FakeTimeProvider();
         var first = BootId.Current(clock, new UpFor(60_000), AsMac);
@@ -99,7 +99,7 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
-    public void Reads_an_account_with_the_two_fields_that_macOS_has_more()
+    public void Reads_a_passwd_struct_with_the_two_extra_macOS_fields()
     {
         nint[] texts = [.. new[] { "alice", "class", "/Users/alice" }.Select(Marshal.StringToCoTaskMemUTF8)];
         long[] entry = [texts[0], 0, (20L << 32) | 501, 0, texts[1], 0, texts[2]];
@@ -109,7 +109,7 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
-    public void Reads_a_peak_in_bytes_and_microseconds_of_32_bits()
+    public void Reads_rusage_with_peak_memory_in_bytes_and_32_bit_microseconds()
     {
         const long padding = -1L << 32;
         long[] fields = [1, padding | 250_000, 2, padding | 500_000, 3 << 20, .. new long[29]];
@@ -122,7 +122,7 @@ public sealed class MacPathsSpec
     [InlineData(1, true)]
     [InlineData(2, true)]
     [InlineData(5, false)]
-    public void Does_not_take_a_suspended_child_for_ended(int code, bool isEnd) =>
+    public void Does_not_treat_a_suspended_child_as_exited(int code, bool isEnd) =>
         Assert.Equal(isEnd, LibC.IsEnd(MemoryMarshal.AsBytes(new[] { 20, 0, code, 4711 }.AsSpan())));
 
     private static async Task<(int, int)> TwoProcessesOf(Run run)

@@ -9,7 +9,7 @@ public sealed class ProcessStatSpec
     [InlineData(70, 0x400040, 0)]
     [InlineData(70, 0x400000, 900)]
     [InlineData(71, 0x400040, 900)]
-    public void Counts_no_pages_for_a_first_process_that_still_has_those_of_the_node(int pid, int flags, long pages)
+    public void Counts_no_memory_for_a_session_leader_between_fork_and_exec(int pid, int flags, long pages)
     {
         var line = $"{pid} (a) b) R 1 70 70 0 -1 {flags} 0 0 0 0 0 0 0 0 20 0 1 0 555 8000000 900 0 0";
 

@@ -12,7 +12,7 @@ public sealed class UnixHeadersSpec
     [Theory]
     [InlineData("cc")]
     [InlineData("musl-gcc")]
-    public async Task Knows_those_of_Linux(string compiler)
+    public async Task Constants_and_layouts_match_the_Linux_headers(string compiler)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "headers of Linux");
         Assert.Equal("", await ComplaintsAsync(compiler, Unix.Linux));
@@ -20,7 +20,7 @@ public sealed class UnixHeadersSpec
     }
 
     [Fact(Explicit = true)]
-    public async Task Knows_those_of_macOS() =>
+    public async Task Constants_and_layouts_match_the_macOS_headers() =>
         Assert.Equal("", await ComplaintsAsync(Environment.GetEnvironmentVariable("CC") ?? "cc", Unix.MacOS));
 
     private static string[] Claims(Unix unix) =>

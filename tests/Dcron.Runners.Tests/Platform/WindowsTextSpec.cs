@@ -11,7 +11,7 @@ namespace Dcron.Runners.Tests.Platform;
 public sealed class WindowsTextSpec
 {
     [Fact]
-    public async Task Quotes_arguments_so_that_they_come_back_as_they_were()
+    public async Task Quoted_arguments_round_trip()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "printf");
         string[] parts = ["", "a", " ", "\"", "\\", "\t"];
@@ -25,7 +25,7 @@ public sealed class WindowsTextSpec
     }
 
     [Fact]
-    public void Does_not_let_cmd_work_in_another_folder_than_the_job_names()
+    public void Rejects_a_UNC_working_directory_for_cmd()
     {
         var launch = new Launch("tidy.cmd", [], null, @"\\files\share", new Dictionary<string, string>(), null);
 
@@ -37,13 +37,13 @@ public sealed class WindowsTextSpec
     [InlineData("cmd.exe")]
     [InlineData("PowerShell.exe")]
     [InlineData("pwsh.exe")]
-    public void Gives_no_arguments_to_a_shell_that_would_run_them(string shell) =>
+    public void Rejects_arguments_for_a_shell_that_would_execute_them(string shell) =>
         Assert.Throws<CannotStartException>(() => WindowsCommand.RawArgumentsOf(shell, "report", hasArguments: true, Runs.Node));
 
     [Theory]
     [InlineData("ibm850", "Grüße, Fuß")]
     [InlineData("shift_jis", "給与計算")]
-    public void Reads_lines_in_the_code_page_between_lines_of_UTF8_however_they_are_cut(string name, string line)
+    public void Decodes_mixed_code_page_and_UTF8_lines_for_any_chunking(string name, string line)
     {
         var codePage = TextEncodings.Find(name)!;
         byte[] written = [.. codePage.GetBytes(line + "\r\n"), .. "✓ 😀\n"u8, .. codePage.GetBytes(line)];

@@ -36,11 +36,11 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("commands = [\"echo *\", echo]", "commands does not allow this command")]
     [InlineData("programs = [\"/opt/jobs/*\"]", "programs does not allow commands for a shell")]
     [InlineData("folders = []", null)]
-    public Task Runs_a_command_or_names_the_rule(string rule, string? refusal) =>
+    public Task Runs_an_allowed_command_or_names_the_rule_that_denies_it(string rule, string? refusal) =>
         ExpectAsync(rule.Replace("ME", Environment.UserName, StringComparison.Ordinal), Echo, refusal);
 
     [Fact]
-    public Task Refuses_a_no_op_too() => ExpectAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
+    public Task Allow_lists_also_apply_to_no_op_jobs() => ExpectAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
 
     [Theory]
     [InlineData("programs = [\"/bin/echo\"]", "echo", null)]
@@ -51,7 +51,7 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("programs = [\"DATA/echo\"]", "jobs/link", "programs")]
     [InlineData("programs = [\"*\", \"!DATA/echo\"]", "jobs/link", "programs")]
     [InlineData("commands = [\"df -h\"]", "echo", "commands does not allow the program")]
-    public Task Holds_a_program_to_its_real_path(string rule, string program, string? refusal)
+    public Task Checks_a_program_by_its_real_path(string rule, string program, string? refusal)
     {
         Directory.CreateDirectory(Path.Combine(node.Data, "jobs"));
         foreach (var copy in (string[])["echo", "jobs/echo"]) File.Copy("/bin/echo", Path.Combine(node.Data, copy));
@@ -63,7 +63,7 @@ public sealed class AllowanceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Lets_no_shell_or_variable_make_other_code_of_a_listed_command()
+    public async Task A_custom_shell_or_variable_cannot_subvert_an_allowed_command()
     {
         const string listed = "commands = [\"echo ran\"]";
         await ExpectAsync(listed, Echo with { Shell = "/bin/echo" }, "commands does not allow the program");
@@ -74,7 +74,7 @@ public sealed class AllowanceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Gives_variables_of_the_loader_to_the_job_and_not_to_what_is_still_root()
+    public async Task Passes_loader_variables_to_the_job_but_not_to_its_root_wrapper()
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root");
         var work = new ShellWork { Command = "env | grep LD_LIB", User = "daemon", Environment = RuledNode.Map("LD_LIBRARY_PATH=/a \"$(b)") };
@@ -87,7 +87,7 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("srv", null)]
     [InlineData("srv2", "folders does not allow the working directory 'DATA/srv2'")]
     [InlineData("srv/out", "folders does not allow the working directory 'DATA/srv2'")]
-    public Task Holds_a_working_directory_to_the_folders(string folder, string? refusal)
+    public Task Checks_the_working_directory_against_the_allowed_directories(string folder, string? refusal)
     {
         foreach (var name in (string[])["srv/a", "srv2/a"]) node.Write(name, "");
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "srv/out"), "../srv2");
@@ -97,7 +97,7 @@ public sealed class AllowanceSpec : IDisposable
     [Theory]
     [InlineData("folders = [\"DATA/srv\"]", "folders does not allow output files in 'DATA/logs'")]
     [InlineData("users = [daemon]", "users does not allow the node's own account")]
-    public async Task Writes_no_output_file_where_it_refuses_one(string rule, string refusal)
+    public async Task Writes_no_output_file_that_a_rule_denies(string rule, string refusal)
     {
         var (rules, run) = (node.Rules("allow." + rule), WithOutputFile());
 
@@ -119,7 +119,7 @@ public sealed class AllowanceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Lends_no_job_the_certificate_of_the_node()
+    public async Task No_job_may_use_the_node_certificate()
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
         var work = new HttpWork { Url = server.Url, Tls = new HttpTls(false, null, node.Write("trust/node.pem", ""), null) };
@@ -129,7 +129,7 @@ public sealed class AllowanceSpec : IDisposable
     }
 
     [Fact]
-    public void Lends_no_job_a_key_that_the_settings_name()
+    public void No_job_may_use_the_configured_node_key()
     {
         var key = node.Write("own.key", "");
         var config = ConfigurationFactory.ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}").WithFallback(DcronSettings.Reference);
@@ -146,12 +146,12 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("https://example.test", "https://example.test:8443/", false)]
     [InlineData("*://example.test:*", "https://example.test./a", true)]
     [InlineData("https://example.test/hooks/*", "https://example.test/hooks/%2e%2e/admin", false)]
-    public void Compares_an_address_part_by_part(string pattern, string url, bool allowed) => Assert.Equal(
+    public void Matches_a_URL_component_by_component(string pattern, string url, bool allowed) => Assert.Equal(
         allowed ? null : typeof(NotAllowedException),
         Record.Exception(() => node.Rules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))?.GetType());
 
     [Fact]
-    public async Task Sends_nothing_to_another_address_also_when_it_is_redirected()
+    public async Task Sends_nothing_to_a_denied_URL_even_after_a_redirect()
     {
         await using var other = new OneAnswerServer(OneAnswerServer.Answer(""));
         await using var first = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", $"Location: {other.Url}\r\n"));

@@ -15,7 +15,7 @@ public sealed class GrpcHostHeaderSpec : IDisposable
     [InlineData(ConnectorKind.Grpc, "Host", false)]
     [InlineData(ConnectorKind.Grpc, ":authority", false)]
     [InlineData(ConnectorKind.Nats, "host", true)]
-    public async Task Sends_no_call_that_names_another_host(string kind, string header, bool allowed)
+    public async Task Rejects_a_gRPC_call_that_overrides_the_host(string kind, string header, bool allowed)
     {
         var connector = new CountingConnector(kind);
         var url = kind == ConnectorKind.Grpc ? "http://localhost:1/a.Service/Call" : "nats://localhost:1";

@@ -42,7 +42,7 @@ public sealed class InheritedVariablesSpec
     }
 
     [Fact]
-    public void A_job_gets_the_current_selection_and_nothing_of_an_earlier_job()
+    public void A_job_inherits_by_the_current_rules_and_nothing_from_an_earlier_job()
     {
         var node = new NodeEnvironment(new Hashtable { ["A"] = "1", ["B"] = "2" });
         var (first, second) = (RulesOf("executor.inherit-environment = [A]").Inherited, RulesOf("executor.inherit-environment = [B]").Inherited);

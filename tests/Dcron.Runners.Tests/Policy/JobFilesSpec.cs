@@ -17,7 +17,7 @@ public sealed class JobFilesSpec : IDisposable
     public void Dispose() => node.Dispose();
 
     [Theory, MemberData(nameof(EachField))]
-    public async Task Refuses_what_is_not_a_small_regular_file(string field)
+    public async Task Rejects_anything_but_a_small_regular_file(string field)
     {
         var (pipe, large) = (Path.Combine(node.Data, "pipe"), node.Write("large", ""));
         using (var mkfifo = Process.Start("mkfifo", [pipe])) await mkfifo.WaitForExitAsync(TestContext.Current.CancellationToken);
@@ -30,7 +30,7 @@ public sealed class JobFilesSpec : IDisposable
     }
 
     [Theory, MemberData(nameof(EachField))]
-    public async Task Refuses_the_keys_secrets_and_databases_of_the_node_also_through_a_link(string field)
+    public async Task Rejects_the_nodes_keys_secrets_and_databases_even_through_a_symlink(string field)
     {
         node.Variables["CREDENTIALS_DIRECTORY"] = Path.Combine(node.Data, "credentials");
         // Test the secrets first, because the node has no certificate until the "trust" directory exists.
@@ -44,7 +44,7 @@ public sealed class JobFilesSpec : IDisposable
     [Theory]
     [InlineData("tls.caFile", "")]
     [InlineData("credentialsFile", "not allowed on node n1: dcron.executor.allow.folders does not allow work.credentialsFile 'DATA/a'")]
-    public async Task Applies_the_list_of_folders_to_credentials_only(string field, string reason) =>
+    public async Task Applies_the_directory_allow_list_only_to_credential_files(string field, string reason) =>
         Assert.Equal(reason, await ReasonAsync(field, node.Write("a", "text"), "allow.folders = [\"DATA/srv\"]"));
 
     [Fact]

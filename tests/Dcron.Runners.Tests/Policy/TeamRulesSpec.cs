@@ -27,7 +27,7 @@ public sealed class TeamRulesSpec : IDisposable
     [InlineData("commands = [df]")]
     [InlineData("environment = [TZ]")]
     [InlineData("folders = [\"DATA/a\"]")]
-    public async Task The_lists_of_a_label_restrict_its_jobs_only_and_another_label_lifts_nothing(string list)
+    public async Task Label_allow_lists_restrict_only_matching_jobs_and_other_labels_cannot_lift_them(string list)
     {
         var settings = $"allow-by-label {{ \"team=a\" {{ {list} }}\n\"example.org/tier=*\" {{ users = [\"*\"] }} }}";
         var work = Echo with { WorkingDirectory = node.Data, Environment = RuledNode.Map("LANG=C") };
@@ -38,12 +38,12 @@ public sealed class TeamRulesSpec : IDisposable
     }
 
     [Fact]
-    public async Task The_lists_of_a_label_do_not_widen_those_of_the_node() => Assert.StartsWith(
+    public async Task Label_allow_lists_do_not_widen_the_node_allow_lists() => Assert.StartsWith(
         Refused + "allow.kinds",
         (await node.RunAsync("allow.kinds = [http], allow-by-label { \"team=a\" { kinds = [shell] } }", Echo, "team=a")).Reason, StringComparison.Ordinal);
 
     [Fact]
-    public async Task The_lists_of_a_label_apply_to_redirects()
+    public async Task Label_allow_lists_apply_to_redirects()
     {
         await using var other = new OneAnswerServer(OneAnswerServer.Answer(""));
         await using var first = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", $"Location: {other.Url}\r\n"));
@@ -83,7 +83,7 @@ public sealed class TeamRulesSpec : IDisposable
     [InlineData("a/x", "b.localhost", false)]
     [InlineData("a/x", "b.localhost@a.localhost", false)]
     [InlineData("a/x", "a.localhost", true)]
-    public async Task Sends_no_request_that_a_proxy_would_route_outside_the_list(string path, string? host, bool allowed)
+    public async Task Sends_no_request_that_a_proxy_would_route_outside_the_allow_list(string path, string? host, bool allowed)
     {
         await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
         var settings = $"allow.urls = [\"{server.Url}a/*\", \"!{server.Url}a/admin/*\", \"http://a.localhost:*/a/*\"]";
@@ -95,7 +95,7 @@ public sealed class TeamRulesSpec : IDisposable
     }
 
     [Fact]
-    public async Task Copies_output_only_into_the_folders_of_the_label() =>
+    public async Task Copies_output_only_into_the_directories_allowed_for_the_label() =>
         Assert.Empty(await CopyAsync("allow-by-label { \"team=a\".folders = [\"DATA/a\"] }", Echo));
 
     [Fact]

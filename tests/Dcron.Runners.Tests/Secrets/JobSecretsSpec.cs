@@ -15,7 +15,7 @@ public sealed class JobSecretsSpec : IDisposable
     public void Dispose() => node.Dispose();
 
     [Fact]
-    public async Task A_process_gets_the_value_and_its_output_does_not_show_it()
+    public async Task A_process_receives_the_secret_and_its_output_is_masked()
     {
         node.Write("secrets/db-password", Value + "\n");
         var work = Shell("""echo "$S|$1|$(cat)|"'${secret:db-password}' | tee got""") with { Arguments = ["-p" + Named], Stdin = Named };
@@ -25,7 +25,7 @@ public sealed class JobSecretsSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_server_gets_the_value_and_neither_request_nor_answer_shows_it()
+    public async Task A_server_receives_the_secret_and_the_logged_request_and_response_are_masked()
     {
         node.Write("secrets/db-password", Value);
         await using var server = new OneAnswerServer(OneAnswerServer.Answer($"you said {Value}"));
@@ -38,7 +38,7 @@ public sealed class JobSecretsSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_reason_does_not_show_it()
+    public async Task Masks_the_secret_in_a_failure_reason()
     {
         node.Write("secrets/db-password", Value);
         var (reason, _) = await node.RunAsync("", new ShellWork { Arguments = ["nothing"], Environment = RuledNode.Map("PATH=" + Named) });
@@ -46,7 +46,7 @@ public sealed class JobSecretsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Is_found_in_the_folder_before_the_credentials_before_the_environment()
+    public async Task Looks_up_a_secret_in_the_directory_then_credentials_then_environment()
     {
         const string warned = "\n\n[the secret 'db-password' has fewer than 8 characters, and is not masked]\n";
         var echo = Shell("echo $S");
@@ -64,7 +64,7 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData("FFFE610062000D000A00", "ab")]
     [InlineData("2061200A", " a ")]
     [InlineData("610A620A", "a\nb\n")]
-    public void Reads_a_file_as_editors_write_it(string bytes, string value)
+    public void Reads_a_secret_file_with_a_byte_order_mark_or_trailing_newline(string bytes, string value)
     {
         File.WriteAllBytes(node.Write("secrets/a", ""), Convert.FromHexString(bytes));
         Assert.Equal(value, node.Rules("").Secrets.Read("a", Runs.Of(new NoopWork()).Attempt, "n1"));
@@ -75,7 +75,7 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData(0x0A, 1, "is empty")]
     [InlineData(0xE4, 9, "is no text")]
     [InlineData(0x61, 70_000, "is too long")]
-    public async Task Starts_nothing_with_a_file_that_holds_no_secret(byte each, int count, string why)
+    public async Task Does_not_start_with_an_empty_binary_or_oversized_secret_file(byte each, int count, string why)
     {
         File.WriteAllBytes(node.Write("secrets/db-password", ""), [.. Enumerable.Repeat(each, count)]);
         var (reason, _) = await node.RunAsync("", Shell("true"));
@@ -85,7 +85,7 @@ public sealed class JobSecretsSpec : IDisposable
     [Theory]
     [InlineData("db-password")]
     [InlineData("\"DB.Password\"")]
-    public async Task Is_for_jobs_with_its_labels_however_it_is_spelled(string key)
+    public async Task Restricts_a_secret_by_label_for_any_spelling_of_its_name(string key)
     {
         node.Variables["DCRON_SECRET_DB_PASSWORD"] = Value;
         var rule = $"secrets {{ {key} = [\"team=db\"] }}";
@@ -96,7 +96,7 @@ public sealed class JobSecretsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Leaves_alone_what_names_no_secret()
+    public async Task Leaves_text_that_is_not_a_secret_reference_unchanged()
     {
         const string script = "${secret:-none} ${secret:0:4} $${HOME} ${secret:../x} ";
         Assert.Equal(("", script + Named), await node.RunAsync("", new ShellWork { Command = "cat", Stdin = script + "$" + Named }));
@@ -108,7 +108,7 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData("2: second line\r\n", @"^2: \*{3}\r\n$")]
     [InlineData("cut: horse \"batt", @"^cut: \*{3}$")]
     [InlineData("a horse", "^a horse$")]
-    public void Masks_other_forms(string text, string shown) => Assert.Matches(shown, SecretMask.Hide(SecretForms.Of([Value, "first\nsecond line\n"]), text));
+    public void Masks_encoded_multi_line_and_truncated_forms_of_a_secret(string text, string shown) => Assert.Matches(shown, SecretMask.Hide(SecretForms.Of([Value, "first\nsecond line\n"]), text));
 
     [Theory]
     [InlineData("")]
@@ -118,7 +118,7 @@ public sealed class JobSecretsSpec : IDisposable
         @"^.{0,3}\*{3}.{0,4}$", SecretMask.Hide(SecretForms.Of([Value]), Convert.ToBase64String(Encoding.UTF8.GetBytes(before + Value + "\n"))));
 
     [Fact]
-    public void Masks_the_same_however_the_output_is_cut_into_pieces()
+    public void Masking_does_not_depend_on_how_the_output_is_chunked()
     {
         var forms = SecretForms.Of(["abababab", "ababcdcdä"]);
         Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12]).Seeded().Sample((words, size) =>

@@ -35,7 +35,7 @@ public sealed class MaskingSpec : IDisposable
     }
 
     [Fact]
-    public void Masks_nested_quoting_however_the_output_is_cut()
+    public void Masks_nested_quoting_for_any_chunking()
     {
         Func<string, string>[] quotings =
         [
@@ -54,7 +54,7 @@ public sealed class MaskingSpec : IDisposable
     }
 
     [Fact]
-    public void Does_not_hold_back_endless_quotes() =>
+    public void Does_not_buffer_an_endless_run_of_quotes() =>
         Assert.Equal(1001, new SecretMask(SecretForms.Of(["password"])).Pass(Encoding.UTF8.GetBytes("p" + new string('\'', 1000))).Length);
 
     [Theory]
@@ -84,14 +84,14 @@ public sealed class MaskingSpec : IDisposable
     [InlineData("PGPASSWORD", "***")]
     [InlineData("TOKEN_FILE", "some-value")]
     [InlineData("DCRON_INPUT_PARTITION_KEY", "some-value")]
-    public async Task Masks_an_input_or_a_variable_that_is_a_secret_by_its_name(string name, string shown) => Assert.Equal(
+    public async Task Masks_an_input_or_variable_with_a_sensitive_name(string name, string shown) => Assert.Equal(
         ("", shown + "\n"), await node.RunAsync("", new ShellWork { Command = $"echo ${name}", Environment = RuledNode.Map($"{name}=some-value") }));
 
     [Theory]
     [InlineData("some-value", "***\n")]
     [InlineData("1234", "1234\n\n[the secret 'input:pin' has fewer than 8 characters, and is not masked]\n")]
     [InlineData("", "\n")]
-    public async Task Masks_an_input_of_the_kind_secret_or_says_that_it_is_too_short(string value, string shown)
+    public async Task Masks_a_secret_input_or_warns_that_it_is_too_short(string value, string shown)
     {
         var given = new RunOverrides(RuledNode.Map($"DCRON_INPUT_PIN={value}"), []) { SecretInputs = ["DCRON_INPUT_PIN"] };
         var run = Runs.Of(given.Apply(new ShellWork { Command = "echo $DCRON_INPUT_PIN" }));

@@ -16,7 +16,7 @@ public sealed class CronEnvironmentSpec : IDisposable
     public void Dispose() => node.Dispose();
 
     [Fact]
-    public void Gives_a_line_crons_variables_and_none_of_the_nodes()
+    public void A_crontab_line_gets_cron_variables_and_none_from_the_node()
     {
         var own = Account.FindNodesOwn()!;
         var work = new ShellWork { Command = "env", User = own.Name, Environment = RuledNode.Map("LOGNAME=other", "A=1") };
@@ -53,7 +53,7 @@ public sealed class CronEnvironmentSpec : IDisposable
     [Theory]
     [InlineData(false, "${SECRET:DB}\n")]
     [InlineData(true, "CORRECT-HORSE\n")]
-    public async Task Fills_in_secrets_only_for_a_file_that_may_name_them(bool mayUseSecrets, string output)
+    public async Task Substitutes_secrets_only_for_a_crontab_that_may_use_them(bool mayUseSecrets, string output)
     {
         node.Write("secrets/db", "correct-horse");
         var work = new ShellWork { Command = "echo $A | tr a-z A-Z", User = Environment.UserName, Environment = RuledNode.Map("A=${secret:db}") };

@@ -51,7 +51,7 @@ public sealed class CronMailSpec : IDisposable
     [InlineData("MAILFROM=cron@example.org", "\nFrom: cron@example.org\n")]
     [InlineData("MAILFROM=a\rBcc: b", "\nFrom: root (Cron Daemon)\n")]
     [InlineData("CONTENT_TYPE=text/html\rBcc: b", "\nContent-Type: text/html Bcc: b\n")]
-    public async Task Follows_the_variables_of_the_file(string variable, string expected)
+    public async Task Applies_the_mail_variables_of_the_crontab(string variable, string expected)
     {
         await RunAsync("echo report", variable);
         Assert.Contains(expected, Mail, StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed class CronMailSpec : IDisposable
     [InlineData("echo report", "MAILTO=", false, false)]
     [InlineData("echo report", "MAILTO=ops", true, false)]
     [InlineData("echo report; false", "MAILTO=ops", true, true)]
-    public async Task Mails_only_output_that_is_wanted(string command, string variable, bool onlyFailures, bool isMailed)
+    public async Task Mails_only_non_empty_output_as_MAILTO_and_the_failure_filter_allow(string command, string variable, bool onlyFailures, bool isMailed)
     {
         line = line with { MailsOnlyFailures = onlyFailures };
         Assert.DoesNotContain("mailed", (await RunAsync(command, variable)).Output, StringComparison.Ordinal);
@@ -82,7 +82,7 @@ public sealed class CronMailSpec : IDisposable
     [InlineData("/tmp/file")]
     [InlineData("ops\rBcc: b")]
     [InlineData(",")]
-    public async Task Refuses_a_recipient_that_is_no_address(string to)
+    public async Task Rejects_an_invalid_recipient(string to)
     {
         Assert.Contains("not mailed: a recipient is invalid", (await RunAsync("echo report", $"MAILTO={to}")).Output, StringComparison.Ordinal);
         Assert.Null(Mail);

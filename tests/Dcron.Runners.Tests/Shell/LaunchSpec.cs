@@ -14,7 +14,7 @@ public sealed class LaunchSpec
     private static Account Own => Account.FindNodesOwn()!;
 
     [Fact]
-    public void Gives_a_command_what_cron_gives_it_also_from_a_node_that_has_none_of_it()
+    public void Sets_the_standard_cron_variables_if_the_node_lacks_them()
     {
         var environment = Of(new ShellWork { Command = "date" }).Environment;
 
@@ -22,10 +22,10 @@ public sealed class LaunchSpec
     }
 
     [Fact]
-    public void Leaves_alone_what_the_node_has() => Assert.Equal("/srv", Of(new ShellWork { Command = "date" }, new Hashtable { ["HOME"] = "/srv" }).Environment["HOME"]);
+    public void Keeps_variables_inherited_from_the_node() => Assert.Equal("/srv", Of(new ShellWork { Command = "date" }, new Hashtable { ["HOME"] = "/srv" }).Environment["HOME"]);
 
     [Fact]
-    public void Begins_in_the_home_folder_where_the_job_says_so()
+    public void Starts_in_the_home_directory_if_the_working_directory_is_a_tilde()
     {
         var home = Directory.Exists(Own.Home) ? Own.Home : "/";
 
@@ -34,7 +34,7 @@ public sealed class LaunchSpec
     }
 
     [Fact]
-    public void A_folder_below_the_home_folder_has_no_fallback()
+    public void A_subdirectory_of_the_home_directory_has_no_fallback()
     {
         var work = new ShellWork { Command = "date", WorkingDirectory = "~/." };
 
