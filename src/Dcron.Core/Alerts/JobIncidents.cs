@@ -4,7 +4,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Which troubles of a job begin and which end. Judged again, the same sight gives nothing: so a new scheduler may look at everything anew.</summary>
+/// <summary>Decides which alerts of a job fire and resolve. Evaluation is idempotent, so a new scheduler can safely re-evaluate every job.</summary>
 public sealed class JobIncidents
 {
     private const string JobDeleted = "the job was deleted";
@@ -21,15 +21,15 @@ public sealed class JobIncidents
 
     private RunTimes? Overlong => job.Runs.FirstOrDefault(run => run.Outcome is null && WhyOverlong(run) is not null);
 
-    /// <summary>For the watch of a job that no longer exists.</summary>
+    /// <summary>Closes the alerts of a job that no longer exists.</summary>
     public static AlertEntry Deleted(Watch watch, DateTimeOffset now) =>
         new() { Forgotten = [watch.Key], Alerts = watch.Open.IsEmpty ? [] : [Closing([.. watch.Open], JobDeleted, now)] };
 
-    /// <param name="known">Null: nothing has been told of it lately.</param>
+    /// <param name="known">The job's stored watch, or null if it has had no recent alerts.</param>
     /// <param name="floor">As in <see cref="AlertState.Floor"/>.</param>
     public static AlertEntry Judge(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
     {
-        // The latest result of a plain crontab line may arrive long after the floor has passed it.
+        // The latest result of a per-node crontab line may arrive long after the floor has passed it.
         if (job.Definition.IsLocal) floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
         var troubles = new JobIncidents(job, known, now);
@@ -49,7 +49,7 @@ public sealed class JobIncidents
 
     private string? WhyOverlong(RunTimes run) => DurationRecord.WhyExceeded(job.Definition, job.Durations, run.Length, now);
 
-    // What was judged under a clock that was far ahead would hide every result until then.
+    // A watch evaluated while the clock was far ahead would hide every result until that time.
     private void ForgetTheFuture()
     {
         if (job.Last.Any(end => ClockResets.IsAhead(end.At, now))) return;
@@ -57,7 +57,7 @@ public sealed class JobIncidents
         if (ClockResets.IsAhead(watch.Seen, now)) watch = watch with { Seen = now - ClockResets.Tolerance };
     }
 
-    // Labels and owner decide who sees an alert, and reminders notify the channels that match them now.
+    // Labels and owner determine who sees an alert, and reminders go to the channels that currently match them.
     private void FollowLabels()
     {
         foreach (var open in watch.Open)
@@ -75,7 +75,7 @@ public sealed class JobIncidents
         }
         else if (job.IsSettled && watch.Find(AlertKind.Skipped) is { IsOngoing: true } open)
         {
-            // A due time that was skipped meanwhile is repaired only by a success.
+            // If a due time was skipped meanwhile, only a success resolves the alert.
             var hasMissed = OverlapStreak.Describe(job.Last) is not null || Setback.LatestVerdict(job.Last)?.Outcome == Outcome.Skipped;
             if (hasMissed) watch = watch with { Open = watch.Open.Replace(open, open with { IsOngoing = false }) };
             else Clear(alert => alert.IsOngoing, now, null);
@@ -87,7 +87,7 @@ public sealed class JobIncidents
         var ends = job.Setbacks.Where(s => !job.Last.Contains(s.End) && !IsCaughtUp(s)).Select(s => (s.End, Setback: (Setback?)s))
             .Concat(job.Last.Reverse().Select(end => (End: end, Setback: Setback.Of(end))))
             .OrderBy(x => x.End.At).ToList();
-        // A node uploads the results of a whole outage. Only the last one is news, even if it is older than the mirror. So are missed due times.
+        // A node uploads the results of a whole outage at once. Only the latest result, even if it predates the mirror job, and missed due times are relevant.
         var latest = ends.LastOrDefault(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded);
         var relevant = ends.Where(x => job.Definition.IsLocal ? x == latest || x.Setback is { IsExecution: false } : x.End.At >= job.CreatedAt);
         foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
@@ -104,7 +104,7 @@ public sealed class JobIncidents
         watch = watch with { Seen = job.Last[0].At };
     }
 
-    // A job from the trash brings its outcomes back, but its alerts were closed with the deletion.
+    // A job restored from the trash keeps its outcomes, but its alerts were closed when it was deleted.
     private void InheritFailure()
     {
         if (job.Definition.IsLocal || watch.Seen >= job.CreatedAt || job.RestoredFailure is not { } setback || !Counts(setback)) return;
@@ -112,19 +112,19 @@ public sealed class JobIncidents
         watch = watch with { Seen = job.CreatedAt };
     }
 
-    // Neither a manual success nor an operator's own pause lets the job run again.
+    // Only a resume resolves the alert: after a manual success or an operator's own pause, the job still does not run.
     private void JudgePause()
     {
         if (job.AutomaticPause is { } pause) Raise(AlertKind.Paused, Instants.Later(pause.At, job.CreatedAt), $"{pause.By}: {pause.Reason}", null);
         else if (!job.IsPaused && watch.Find(AlertKind.Paused) is { } paused) Resolve([paused], now, null);
     }
 
-    // The count of failures is known only for the latest one. An alert that is still firing needs no threshold.
+    // The failure count is known only for the latest failure. An alert that is still firing needs no threshold.
     private bool Counts(Setback setback) =>
         setback.Kind is not (AlertKind.Failed or AlertKind.Lost) || job.Definition.Alerts.AfterFailures is null or 1 || watch.Find(setback.Kind) is not null
         || (job.ReachesThreshold && !job.Last.Any(end => end.At > setback.End.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled)));
 
-    // After an outage the misfire policy skips the older due times, and a later one runs for them.
+    // After an outage, the misfire policy skips the older due times and runs a later one in their place.
     private bool IsCaughtUp(Setback skip) =>
         skip is { Reason: MissReason.Misfire, IsExecution: false } && job.Definition.Misfire.Policy != CatchUp.Skip
         && job.Definition.NextDue(skip.End.Execution.Due) <= skip.End.At;
@@ -139,8 +139,7 @@ public sealed class JobIncidents
         _ => false,
     };
 
-    // A backfill of last week says nothing about today's run, nor does a run that was already under way when a later one failed.
-    // A manual attempt in between does not devalue the repair of a scheduled one.
+    // A success for an earlier due time, such as a backfill or an older concurrent run, does not resolve a later failure. A failed manual run in between does not stop a rerun from resolving a scheduled run's failure.
     private bool IsForEarlierDueTime(LastOutcome success, Alert open)
     {
         var failures = job.Last.Where(end => end.At >= open.At && end.At <= success.At && Setback.Of(end) is not null).Select(end => end.Execution)
@@ -151,7 +150,7 @@ public sealed class JobIncidents
         return failures.Exists(failed => failed.Due > due && (!isRepair || string.IsNullOrEmpty(failed.Suffix)));
     }
 
-    /// <param name="since">What was over by then was expected of nobody.</param>
+    /// <param name="since">Runs and deadlines up to this time are exempt from the SLA.</param>
     private void JudgeExpectations(DateTimeOffset since)
     {
         if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline > since && ExpectationRules.WhyOverdue(job) is { } why)
@@ -185,7 +184,7 @@ public sealed class JobIncidents
         raised.Add(alert with { Downstream = job.Downstream });
     }
 
-    /// <summary>The condition of these alerts has ended.</summary>
+    /// <summary>Resolves the matching alerts, or starts their flap damping period.</summary>
     private void Clear(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId? execution)
     {
         var over = watch.Open.Where(alert => alert.ClearedAt is null && isOver(alert)).ToList();

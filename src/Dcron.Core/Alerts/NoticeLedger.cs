@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>A channel was notified of a firing alert, and has received no recovery since.</summary>
+/// <summary>Records that a channel was notified of a firing alert and has not received its recovery.</summary>
 /// <param name="At">When the latest notification or reminder was queued.</param>
 public sealed record Notice(string Channel, AlertKind Kind, DateTimeOffset At);
 
@@ -45,11 +45,11 @@ internal sealed class NoticeLedger
            select (alert.WatchKey, delivery.Channel),
     ];
 
-    /// <summary>Earlier releases kept no notices, and notified every matching channel at once.</summary>
+    /// <summary>Earlier releases stored no notices, and notified every matching channel immediately.</summary>
     public static ImmutableArray<Notice> NoticesOf(Watch watch, AlertPolicy policy) => watch.Notices
         ?? [.. from alert in watch.Open from channel in policy.Channels where channel.Wants(alert) select new Notice(channel.Name, alert.Kind, alert.At)];
 
-    /// <summary>Whether the channel gets the alert, which is then recorded.</summary>
+    /// <summary>Whether the channel should get the alert. If so, the notification is recorded.</summary>
     public bool Admits(Alert alert, AlertChannel channel)
     {
         var watch = changed.GetValueOrDefault(alert.WatchKey) ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? Inherit(stored) : null);
@@ -63,12 +63,12 @@ internal sealed class NoticeLedger
         return true;
     }
 
-    // Only the new alert can supersede a recovery that is still queued.
+    // A silence does not apply while a recovery is queued, because only the new alert can supersede that recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
         state.SilenceOf(alert, now) is not null
         && !resolved.Contains((alert.WatchKey, channel.Name)) && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
 
-    // A silence does not hold back a recovery, or a pager would keep its incident open.
+    // Silences do not apply to recoveries, or a pager would keep its incident open.
     private static bool Resolves(Alert recovery, Watch watch, AlertChannel channel)
     {
         var known = watch.Notices!.Value.Where(notice => notice.Channel == channel.Name).Select(notice => notice.Kind).ToList();
@@ -78,7 +78,7 @@ internal sealed class NoticeLedger
         return !watch.Open.Any(open => !recovery.Was.Contains(open.Kind) && (channel.Wants(open) || known.Contains(open.Kind)));
     }
 
-    // Jobs are evaluated on a copy of their watch, which notices and acknowledgements may have overtaken.
+    // Jobs are evaluated on a copy of their watch, which may lack newer notices and acknowledgements.
     private Watch Inherit(Watch watch)
     {
         if (!state.Watches.TryGetValue(watch.Key, out var stored)) return watch with { Notices = [] };

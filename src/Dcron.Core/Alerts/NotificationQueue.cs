@@ -2,10 +2,7 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Keeps the pending notifications of one receiver true and few. It drops the alerts that later ones have superseded, and merges what the
-/// rate limit would delay into a summary. It runs before every dispatch.
-/// </summary>
+/// <summary>Keeps one receiver's pending notifications accurate and few. Before every dispatch, it drops superseded alerts and merges notifications that the rate limit would delay into a summary.</summary>
 public sealed class NotificationQueue
 {
     internal const string Superseded = "not retried: a later notification supersedes it";
@@ -16,7 +13,7 @@ public sealed class NotificationQueue
 
     private NotificationQueue(AlertState state, AlertChannel channel, string to) => (this.state, this.channel, this.to) = (state, channel, to);
 
-    /// <param name="underWay">Ids of the deliveries that are being attempted. Their queues stay as they are.</param>
+    /// <param name="underWay">The IDs of in-flight deliveries. Their queues are left unchanged.</param>
     public static AlertEntry Revise(AlertState state, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now)
     {
         var newId = state.NewIds(now);
@@ -39,7 +36,7 @@ public sealed class NotificationQueue
         var overtaken = Overtaken(pending);
         var current = AlertsOf(pending).Where(alert => !overtaken.Contains(alert.Id)).GroupBy(SubjectOf).SelectMany(Current).Select(a => a.Id).ToHashSet();
 
-        // A receiver recognizes a repeat by its id, so a notification that has been attempted is replaced rather than edited.
+        // Receivers deduplicate by ID, so a notification that has been attempted is replaced rather than edited.
         var untrue = pending.FindAll(delivery => delivery.State == DeliveryState.Sending
             && AlertsOf([delivery]).Any(alert => !current.Contains(alert.Id) && (IsRecovery(alert) || overtaken.Contains(alert.Id))));
         var waiting = pending.FindAll(delivery => delivery.State == DeliveryState.Waiting);
@@ -67,7 +64,7 @@ public sealed class NotificationQueue
         ];
     }
 
-    /// <summary>Of one subject's alerts, the latest incident with its recovery, if it has one.</summary>
+    /// <summary>Selects the latest incident from one subject's alerts, with its recovery if it has one.</summary>
     private static IEnumerable<Alert> Current(IEnumerable<Alert> ofSubject)
     {
         var alerts = ofSubject.ToList();
@@ -76,7 +73,7 @@ public sealed class NotificationQueue
         return incident.Reverse().DistinctBy(alert => alert.Kind);
     }
 
-    /// <summary>Alerts that fired again before their recovery was sent: to the receiver, they never stopped.</summary>
+    /// <summary>The IDs of alerts that fired again before their recovery was sent. The receiver still considers them firing.</summary>
     private IEnumerable<string> Repeats(List<Delivery> line, List<Delivery> waiting, HashSet<string> current)
     {
         var flapping = AlertsOf(waiting).Where(alert => IsRecovery(alert) && !current.Contains(alert.Id)).Select(SubjectOf).ToHashSet();
@@ -89,7 +86,7 @@ public sealed class NotificationQueue
         return [.. AlertsOf(waiting).Where(alert => known.Contains((SubjectOf(alert), alert.Kind))).Select(alert => alert.Id)];
     }
 
-    /// <summary>A deferred email recipient may meanwhile have accepted a later mail to the whole channel.</summary>
+    /// <summary>The IDs of a deferred recipient's pending alerts that a later email to the whole channel has superseded.</summary>
     private HashSet<string> Overtaken(List<Delivery> pending)
     {
         if (!channel.To.Contains(to)) return [];
@@ -103,7 +100,7 @@ public sealed class NotificationQueue
         ];
     }
 
-    /// <summary>The receiver is slow or was down, whatever the rate limit allows. A pager gets the time to catch up after an outage.</summary>
+    /// <summary>True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch up after an outage.</summary>
     private bool IsBehind(List<Delivery> queue, List<Delivery> line, DateTimeOffset now)
     {
         var limit = now - Dispatch.LongestWait;
@@ -134,7 +131,7 @@ public sealed class NotificationQueue
 
     private bool Merges(Delivery delivery) => !channel.IsPager || state.HasTrigger(delivery);
 
-    // A job that flaps faster than the group wait keeps superseding its own notification. With a new age each time, none would ever leave.
+    // A job that flaps faster than the group wait keeps superseding its own notification. If that reset its age, it would never be sent.
     private static List<Delivery> Aged(List<Delivery> queue, List<Delivery> waiting) =>
         queue is [var first, .. var rest] && waiting is [var oldest, ..] && oldest.CreatedAt < first.CreatedAt
             ? [first with { CreatedAt = oldest.CreatedAt }, .. rest]

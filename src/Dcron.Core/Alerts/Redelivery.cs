@@ -1,9 +1,6 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Finds the alerts that were sent to a receiver which nevertheless does not have them: it rejected them and works again, or a pager has closed
-/// the summary that contained them. It needs no state of its own, because the new delivery is then the latest one that has the alert.
-/// </summary>
+/// <summary>Finds alerts to resend: those that a receiver rejected before it recovered, and those in a summary that a pager has closed. It needs no state, because the new delivery becomes the latest one with that alert.</summary>
 internal static class Redelivery
 {
     // A receiver that rejects one particular alert must not get it again after every other notification.

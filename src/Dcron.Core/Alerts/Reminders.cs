@@ -23,7 +23,7 @@ public static class Reminders
         var missed = Redelivery.Due(state, policy, now).ToList();
         if (due.Count + missed.Count == 0) return new AlertEntry();
 
-        // The history has the alert with its output. One that it has dropped, or whose job was relabelled, is entered again.
+        // Reuse the alert from the history, which has its output. If it was trimmed or its job was relabelled, add it again.
         var (newId, history) = (state.NewIds(now), state.Alerts.Values.ToLookup(Identity));
         var alerts = due.Select(one => one.Alert).DistinctBy(Identity)
             .ToDictionary(Identity, alert => history[Identity(alert)].LastOrDefault(alert.HasAudienceOf) ?? alert with { Id = newId() });

@@ -5,21 +5,21 @@ namespace Dcron.Core.Alerts;
 /// <param name="To">As in <see cref="Delivery.To"/>.</param>
 internal readonly record struct AlertRoute(AlertChannel Channel, string To, Alert Alert, bool IsReminder);
 
-/// <summary>Which message an alert goes into: for each receiver, the one that has not left yet.</summary>
+/// <summary>Assigns alerts to notifications. Each alert joins the receiver's unsent message where possible.</summary>
 public static class Routing
 {
-    /// <summary>More alerts of one message are counted only.</summary>
+    /// <summary>Further alerts in a message are only counted.</summary>
     public const int MaxInMessage = 1000;
 
-    // A job that fails and works by turns all night must leave room for the others.
+    // A flapping job must leave room for other jobs.
     private const int MaxOfSubject = 10;
 
-    // Beyond so many messages for one receiver, alerts are grouped whatever the channel says.
+    // Beyond this many queued messages for one receiver, alerts are grouped even if the channel disables grouping.
     private const int MaxInLine = 1000;
 
     private const string LetterTitle = "Email digest";
 
-    /// <summary>What was found, with ids for its alerts and the deliveries that tell them.</summary>
+    /// <summary>Completes an evaluation result with IDs for its alerts and the deliveries that send them.</summary>
     public static AlertEntry Route(AlertState book, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         if (found.IsEmpty) return found;
@@ -56,7 +56,7 @@ public static class Routing
         return [.. changed];
     }
 
-    /// <summary>A test for one channel or letter, or for all channels; with a job, for those that would hear of it.</summary>
+    /// <summary>Creates test deliveries for one channel or email digest, or for all channels. With a job, only for channels that match it.</summary>
     public static AlertEntry Test(AlertState book, TestAlert test, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = book.NewIds(now);
@@ -82,7 +82,7 @@ public static class Routing
         return new AlertEntry { Alerts = tests.Exists(d => !d.Alerts.IsEmpty) ? [alert.Shortened()] : [], Deliveries = [.. tests] };
     }
 
-    /// <summary>Letters whose time has come; of those that were missed, one is sent late.</summary>
+    /// <summary>Enqueues the email digests that are due. Several missed digests result in a single late one.</summary>
     public static AlertEntry Letters(AlertState book, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = book.NewIds(now);
@@ -105,7 +105,7 @@ public static class Routing
     {
         if (line is not [.., { State: DeliveryState.Waiting } last]) return false;
         if (!channel.Groups) return line.Count >= MaxInLine;
-        // A failure and its recovery are two messages, unless they are held up anyway.
+        // A failure and its recovery are separate messages, unless they are delayed anyway.
         return line.Count > 1 || channel.Quiet?.Until(now) is not null
             || !last.Alerts.Select(id => known[id]).Any(other => other.Subject == alert.Subject && other.Was.IsEmpty != alert.Was.IsEmpty);
     }

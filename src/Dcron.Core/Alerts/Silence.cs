@@ -5,13 +5,13 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>Holds back the notifications of matching alerts until it expires. The alerts still fire. Every filter that is given must match.</summary>
+/// <summary>Mutes the notifications of matching alerts until it expires. The alerts still fire. Every filter that is set must match.</summary>
 public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset Until, string By, string Reason)
 {
     public const int MaxActive = 100, MaxFilters = 20, MaxFilterLength = 200;
     public static readonly TimeSpan Longest = TimeSpan.FromDays(90);
 
-    /// <summary>Outage alerts are sent without the store, which holds the silences.</summary>
+    /// <summary>Outage alerts cannot be silenced: they are sent without the store, which holds the silences.</summary>
     public static readonly ImmutableArray<AlertKind> SilenceableKinds = [.. AlertWords.Troubles.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble])];
 
     /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
@@ -24,7 +24,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
 
     public ImmutableArray<AlertKind> Kinds { get; init; } = [];
 
-    /// <summary>The <see cref="Identity.Caller.Subject"/> of its creator, for their share of all silences.</summary>
+    /// <summary>The creator's <see cref="Identity.Caller.Subject"/>, used for the per-caller quota.</summary>
     public string Subject { get; init; } = "";
 
     /// <summary>Its key in <see cref="AlertEntry.Forgotten"/>.</summary>
@@ -59,7 +59,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
         }
     }
 
-    // That a dependent job did not run is the same news as the failure that is silenced.
+    // Silencing a job also silences the skips that its failure causes in dependent jobs.
     private bool NamesUpstreamOf(Alert alert) =>
         alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream }
         && StoredReason.UpstreamJobOfCause(alert.Cause) is { } job && Matches(Jobs, job.Value);

@@ -12,7 +12,7 @@ public static class SilenceDocument
     private static readonly TextRule Filter = new(4 * Silence.MaxFilterLength, "backup-*");
     private static readonly TextRule Note = new(4 * OperatorNote.LongestReason, "migration", Empty: true);
 
-    /// <returns>A silence without an id and a creation time. It is not to be used if there are problems.</returns>
+    /// <returns>A silence without an ID or creation time. It is invalid if there are problems.</returns>
     public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var (found, silence) = (new JobDocumentProblems(), new Silence("", default, default, "", ""));

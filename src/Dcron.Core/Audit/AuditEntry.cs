@@ -3,25 +3,25 @@ using System.Globalization;
 
 namespace Dcron.Core.Audit;
 
-/// <summary>One thing that somebody did or tried.</summary>
-/// <param name="Action">Noun and verb, as <c>job.put</c> or <c>token.revoke</c>.</param>
-/// <param name="Thing">Noun and name, as <c>job/backup</c> or <c>node/host2</c>; empty: none in particular.</param>
+/// <summary>One completed or attempted action in the audit log.</summary>
+/// <param name="Action">The resource type and verb, such as <c>job.put</c> or <c>token.revoke</c>.</param>
+/// <param name="Thing">The resource, such as <c>job/backup</c> or <c>node/host2</c>. Empty if there is none.</param>
 public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
 {
-    /// <summary>Unique; ids sort by time. Given when it is recorded, as are <see cref="At"/> and <see cref="Node"/>.</summary>
+    /// <summary>A unique ID that sorts by time. It is assigned on recording, like <see cref="At"/> and <see cref="Node"/>.</summary>
     public string Id { get; init; } = "";
 
     public DateTimeOffset At { get; init; }
 
-    /// <summary>The node that was asked.</summary>
+    /// <summary>The node that received the request.</summary>
     public string Node { get; init; } = "";
 
     public AuditOutcome Outcome { get; init; } = AuditOutcome.Unknown;
 
-    /// <summary>For people: what it was asked for with, or why it was refused.</summary>
+    /// <summary>A human-readable description of the request's arguments, or of why it was rejected.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>The thing as JSON, masked; null: there was none, or it has no document.</summary>
+    /// <summary>The resource's previous JSON document, with values masked. Null if it did not exist or has no document.</summary>
     public string? Before { get; init; }
 
     public string? After { get; init; }
@@ -30,16 +30,16 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
 
     public long? RevisionAfter { get; init; }
 
-    /// <summary>Of a job: those that it had both before and after. They say who may read this.</summary>
+    /// <summary>The labels that a job had both before and after the action. They determine who may read this entry.</summary>
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>How many refusals or sign-ins this stands for.</summary>
+    /// <summary>The number of denials or sign-ins that this entry represents.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>A put that changed nothing leaves the audit again: who applies all jobs every few minutes would bury all else.</summary>
+    /// <summary>A PUT that changed nothing is removed from the log, or regularly applying all jobs would flood it.</summary>
     public bool IsVoid => Outcome == AuditOutcome.Unchanged && Action.EndsWith(".put", StringComparison.Ordinal);
 
-    /// <summary>How the ids of an instant begin: those of earlier ones are less.</summary>
+    /// <summary>The ID prefix for an instant. IDs of earlier instants sort before it.</summary>
     public static string IdFrom(DateTimeOffset at) => at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
 
     public AuditEntry Done() => this with { Outcome = AuditOutcome.Done };
@@ -48,27 +48,27 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
         this with { Outcome = outcome, Detail = Detail.Length == 0 || why.Length == 0 ? Detail + why : $"{Detail}; {why}" };
 }
 
-/// <summary>Who asked, and how.</summary>
-/// <param name="Kind">What they showed, as <c>token</c>; <c>anonymous</c>: nothing that counts.</param>
-/// <param name="TokenId">Empty: they had none.</param>
-/// <param name="From">Their address; empty: not known.</param>
-/// <param name="Door">The way they came by, as <c>api</c>, <c>dkron</c> or <c>ui</c>.</param>
+/// <summary>The identity and origin of an audited request.</summary>
+/// <param name="Kind">The kind of credentials, such as <c>token</c>, or <c>anonymous</c> if none were valid.</param>
+/// <param name="TokenId">Empty if no token was used.</param>
+/// <param name="From">The caller's address, or empty if it is unknown.</param>
+/// <param name="Door">The interface, such as <c>api</c>, <c>dkron</c> or <c>ui</c>.</param>
 public sealed record AuditCaller(string Kind, string Name, string TokenId, string From, string Door);
 
-/// <summary>The names are a wire and storage contract.</summary>
+/// <summary>The names are part of the wire and storage format.</summary>
 public enum AuditOutcome
 {
-    /// <summary>It was asked for, and no answer was seen: it is under way, or may or may not have been done.</summary>
+    /// <summary>No result was recorded: the action is in progress, or may or may not have been applied.</summary>
     Unknown,
 
     Done,
 
-    /// <summary>It was as asked for already.</summary>
+    /// <summary>The resource was already in the requested state.</summary>
     Unchanged,
 
-    /// <summary>The caller might have, but it could not be done: no such thing, or its state forbids it.</summary>
+    /// <summary>The caller was authorized, but the resource does not exist or its state prevents the action.</summary>
     Failed,
 
-    /// <summary>The caller is not known, or has no right to it.</summary>
+    /// <summary>The caller is unauthenticated or lacks the required right.</summary>
     Denied,
 }

@@ -6,7 +6,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Core.Audit;
 
-/// <summary>An entry in the store and between nodes. Members are only added.</summary>
+/// <summary>The storage and wire format of an audit entry. Members may only be added.</summary>
 public static class AuditJson
 {
     public static string ToText(AuditEntry entry)

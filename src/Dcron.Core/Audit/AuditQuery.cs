@@ -1,22 +1,22 @@
 namespace Dcron.Core.Audit;
 
-/// <summary>Which entries of the audit are wanted; what is null takes all.</summary>
+/// <summary>A filter for audit entries. A null property matches everything.</summary>
 public sealed record AuditQuery
 {
     /// <summary>A caller's name, or the id of a token.</summary>
     public string? Who { get; init; }
 
-    /// <summary>An action, or its noun alone.</summary>
+    /// <summary>An action such as <c>job.put</c>, or a resource type such as <c>job</c>.</summary>
     public string? Action { get; init; }
 
     public string? Thing { get; init; }
 
     public AuditOutcome? Outcome { get; init; }
 
-    /// <summary>At this instant or later.</summary>
+    /// <summary>Inclusive start time.</summary>
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>Before this instant.</summary>
+    /// <summary>Exclusive end time.</summary>
     public DateTimeOffset? To { get; init; }
 
     public bool Matches(AuditEntry entry) =>

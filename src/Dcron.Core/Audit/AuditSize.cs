@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Dcron.Core.Audit;
 
-/// <summary>Keeps entries within what a message and a transaction of any store take, whatever a caller has sent.</summary>
+/// <summary>Keeps audit entries within the message and transaction limits of every store, regardless of the caller's input.</summary>
 public static class AuditSize
 {
     private const int MaxName = 256, MaxDetail = 2000, MaxDocument = 96 * 1024;
@@ -18,7 +18,7 @@ public static class AuditSize
         After = Document(entry.After),
     };
 
-    /// <summary>In their order, cut into parts of at most so many that are not too large.</summary>
+    /// <summary>Splits entries, in order, into batches that are limited by count and size.</summary>
     public static IEnumerable<List<AuditEntry>> Batches(IEnumerable<AuditEntry> entries, int most)
     {
         var (batch, bytes) = (new List<AuditEntry>(), 0);
@@ -34,7 +34,7 @@ public static class AuditSize
         if (batch.Count > 0) yield return batch;
     }
 
-    // Without control characters: PostgreSQL refuses NUL, and a line end would forge a line of a table.
+    // Replaces control characters: PostgreSQL rejects NUL, and a line break could forge a table row.
     private static string Line(string text, int most) => string.Concat(
         text.EnumerateRunes().Take(most + 1).Select((rune, i) => i == most ? "…" : Rune.IsControl(rune) ? " " : rune.ToString()));
 

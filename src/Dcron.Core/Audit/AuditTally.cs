@@ -1,12 +1,12 @@
 namespace Dcron.Core.Audit;
 
-/// <summary>Counts refusals and sign-ins that repeat, so that nobody can fill the store by knocking.</summary>
+/// <summary>Aggregates repeated denials and sign-ins, so that a flood of requests cannot fill the store.</summary>
 public sealed class AuditTally
 {
-    /// <summary>Different entries that one caller gets within a <see cref="Window"/>; all who are not known are one caller.</summary>
+    /// <summary>The number of distinct entries per caller and <see cref="Window"/>. All unauthenticated callers share one quota.</summary>
     public const int MostOfOne = 20;
 
-    /// <summary>These are counted by themselves, so that knocking elsewhere does not hide them.</summary>
+    /// <summary>Sign-ins have their own quota, so that other denials cannot hide them.</summary>
     public const string SignIn = "session.sign-in";
 
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
@@ -14,7 +14,7 @@ public sealed class AuditTally
     private readonly Dictionary<(string Kind, string Name, AuditOutcome Outcome, bool SignsIn), List<AuditEntry>> seen = [];
     private DateTimeOffset since;
 
-    /// <summary>What is to be written for it: itself, or an earlier entry with a higher count.</summary>
+    /// <summary>Returns the entry to write: the new one, or an earlier one with an incremented count.</summary>
     public AuditEntry Add(AuditEntry entry)
     {
         if ((entry.At - since).Duration() >= Window)
@@ -23,7 +23,7 @@ public sealed class AuditTally
             since = entry.At;
         }
 
-        // A stranger may give any name.
+        // Ignore the name of an unauthenticated caller, who can claim any.
         var name = entry.Outcome == AuditOutcome.Denied && entry.Who.TokenId.Length == 0 ? "" : entry.Who.Name;
         var caller = (entry.Who.Kind, Name: name, entry.Outcome, entry.Action == SignIn);
         if (!seen.TryGetValue(caller, out var own)) seen[caller] = own = [];

@@ -9,7 +9,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Backups;
 
-/// <summary>The numbers are a wire contract.</summary>
+/// <summary>The numeric values are part of the wire format.</summary>
 public enum BackupPart
 {
     Drains = 1,
@@ -20,15 +20,15 @@ public enum BackupPart
     Channels = 8,
 }
 
-/// <summary>Client to scheduler; answered by a <see cref="BackupPage"/>.</summary>
-/// <param name="Partition">Of jobs and trash.</param>
-/// <param name="After">The <see cref="BackupPage.Next"/> of the page before; null: the first.</param>
+/// <summary>Requests a <see cref="BackupPage"/> from the scheduler.</summary>
+/// <param name="Partition">The partition to read, for jobs and the trash.</param>
+/// <param name="After">The previous page's <see cref="BackupPage.Next"/>, or null for the first page.</param>
 public sealed record ReadBackup(BackupPart Part, int Partition = 0, JobId? After = null);
 
-/// <summary>Client to scheduler: these troubles have been told, so only their end is news.</summary>
+/// <summary>Restores firing alerts that were already notified, so that only their recovery is sent.</summary>
 public sealed record RestoreIncidents(ImmutableArray<Watch> Troubles) : AlertQuestion;
 
-/// <summary>As much of a backup as fits into a message. Restored in their order, no page needs a later one.</summary>
+/// <summary>A part of a backup that fits in one message. Pages are restored in order, and none depends on a later one.</summary>
 public sealed record BackupPage
 {
     public ImmutableArray<Drain> Drains { get; init; } = [];
@@ -39,23 +39,23 @@ public sealed record BackupPage
 
     public ImmutableArray<CalendarDefinition> Calendars { get; init; } = [];
 
-    /// <summary>With their credentials encrypted, and without the keys.</summary>
+    /// <summary>Their credentials are encrypted, and the keys are not included.</summary>
     public ImmutableArray<ManagedChannel> Channels { get; init; } = [];
 
-    /// <summary>As <see cref="SavedJobs"/> makes them, also of the trash.</summary>
+    /// <summary>Jobs, including deleted ones, as produced by <see cref="SavedJobs"/>.</summary>
     public ImmutableArray<JobState> Jobs { get; init; } = [];
 
-    /// <summary>Of each job the first of <see cref="SavedJobs.UnderWay"/>.</summary>
+    /// <summary>The first execution of <see cref="SavedJobs.UnderWay"/> for each job.</summary>
     public ImmutableArray<ExecutionId> UnderWay { get; init; } = [];
 
-    /// <summary>The open alerts of jobs.</summary>
+    /// <summary>The firing alerts of jobs.</summary>
     public ImmutableArray<Watch> Troubles { get; init; } = [];
 
-    /// <summary>Null: it is the last of its part.</summary>
+    /// <summary>Null on the last page of a part.</summary>
     public JobId? Next { get; init; }
 }
 
-/// <summary>How much of each kind a backup holds.</summary>
+/// <summary>The number of items of each kind in a backup.</summary>
 public readonly record struct BackupContents(int Jobs, int DeletedJobs, int Calendars, int Pauses, int DrainedNodes, int Tokens, int OpenAlerts)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -3,10 +3,10 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Calendars;
 
-/// <summary>Days and times of day at which jobs do not run: those of the jobs that name the calendar or, for a blackout, of all it applies to.</summary>
+/// <summary>Days and time windows in which jobs do not run. It applies to jobs that reference it and, if it is a blackout, to all matching jobs.</summary>
 public sealed record CalendarDefinition
 {
-    /// <summary>More dates than this do not fit into one calendar, yearly ones and days of the week aside.</summary>
+    /// <summary>The limit for explicit dates. Yearly dates and weekdays do not count.</summary>
     public const int MaxDates = 5000;
 
     public const int MaxWindows = 50;
@@ -16,22 +16,22 @@ public sealed record CalendarDefinition
     public required CalendarId Name { get; init; }
     public string Description { get; init; } = "";
 
-    /// <summary>IANA id of the zone whose days these are; null: each job's own.</summary>
+    /// <summary>The IANA time zone of the calendar's days. If null, each job's own zone applies.</summary>
     public string? TimeZone { get; init; }
 
     public ImmutableSortedSet<DateOnly> Dates { get; init; } = [];
 
-    /// <summary>Days of every year.</summary>
+    /// <summary>Dates that recur every year.</summary>
     public ImmutableSortedSet<YearlyDate> Yearly { get; init; } = [];
 
     public ImmutableSortedSet<DayOfWeek> Weekly { get; init; } = [];
 
     public ImmutableArray<CalendarWindow> Windows { get; init; } = [];
 
-    /// <summary>Not null: it applies to jobs that do not name it, too.</summary>
+    /// <summary>If set, the calendar also applies to jobs that do not reference it.</summary>
     public Blackout? Blackout { get; init; }
 
-    /// <summary>Why a day is excluded, in a few words; null: it is not.</summary>
+    /// <summary>A short reason why the day is excluded, or null if it is not.</summary>
     public string? WhyNot(DateOnly day)
     {
         if (Dates.Contains(day)) return $"{day:yyyy-MM-dd}";
@@ -47,11 +47,11 @@ public sealed record CalendarDefinition
 
     public override int GetHashCode() => HashCode.Combine(Name, Dates.Count, Windows.Length);
 
-    /// <summary>How the calendar is called in the reason of a skip.</summary>
+    /// <summary>The calendar's name in a skip reason.</summary>
     internal string Title => Blackout is null ? $"calendar '{Name}'" : $"blackout '{Name}'";
 }
 
-/// <summary>A day of every year; 29 February is one of leap years only.</summary>
+/// <summary>A date that recurs every year. 29 February occurs only in leap years.</summary>
 public readonly record struct YearlyDate(int Month, int Day) : IComparable<YearlyDate>
 {
     public int CompareTo(YearlyDate other) => (Month, Day).CompareTo((other.Month, other.Day));
@@ -64,14 +64,14 @@ public readonly record struct YearlyDate(int Month, int Day) : IComparable<Yearl
     public static bool operator >=(YearlyDate left, YearlyDate right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>A time that is excluded whenever the schedule is due, and for <paramref name="Duration"/> from then.</summary>
+/// <summary>An excluded period that begins at each due time of <paramref name="Start"/> and lasts for <paramref name="Duration"/>.</summary>
 public sealed record CalendarWindow(Schedule Start, TimeSpan Duration)
 {
-    /// <summary>The start of a window that holds this instant; null: none does.</summary>
+    /// <summary>The start of a window that contains the instant, or null if none does.</summary>
     public DateTimeOffset? Around(DateTimeOffset instant) => Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
 }
 
-/// <summary>The calendar applies to every job that has all these labels, whether it names the calendar or not; without labels, to every job.</summary>
+/// <summary>Applies a calendar to every job with all of these labels, even if the job does not reference it. Without labels, it applies to all jobs.</summary>
 public sealed record Blackout(ImmutableSortedDictionary<string, string> Labels)
 {
     public static readonly Blackout OfAll = new(ImmutableSortedDictionary<string, string>.Empty);

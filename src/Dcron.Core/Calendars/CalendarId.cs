@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Dcron.Core.Calendars;
 
-/// <summary>The name of a calendar: spelled like that of a job, and unique in the cluster.</summary>
+/// <summary>A calendar's name. It follows the rules for job names and is unique in the cluster.</summary>
 public readonly record struct CalendarId : IComparable<CalendarId>
 {
     public const int MaxLength = JobId.MaxLength;
@@ -12,7 +12,7 @@ public readonly record struct CalendarId : IComparable<CalendarId>
 
     public string Value { get; }
 
-    /// <exception cref="ArgumentException">The text is no calendar name; the message says what is.</exception>
+    /// <exception cref="ArgumentException">The text is not a valid calendar name.</exception>
     public static CalendarId Of(string text) =>
         TryOf(text, out var id) ? id : throw new ArgumentException($"'{text}' is not a valid calendar name: expected {Rule}.", nameof(text));
 

@@ -3,16 +3,16 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Calendars;
 
-/// <summary>What a calendar excludes within a time: whole days of a zone, and windows.</summary>
+/// <summary>The days and windows that a calendar excludes within a time range.</summary>
 public sealed record CalendarPreview(string TimeZone, ImmutableArray<(DateOnly Day, string Reason)> Days, ImmutableArray<(DateTimeOffset Start, DateTimeOffset End)> Windows)
 {
     public const int MaxWindows = 1000;
 
     public static readonly TimeSpan Longest = TimeSpan.FromDays(4000);
 
-    /// <summary>Days that touch the time, and windows that do.</summary>
-    /// <param name="zone">In which the days are counted where the calendar has no zone of its own; null: UTC.</param>
-    /// <returns>Null where it cannot be made, with the reason.</returns>
+    /// <summary>Lists the excluded days and windows that overlap the range.</summary>
+    /// <param name="zone">The time zone to use if the calendar has none. Null means UTC.</param>
+    /// <returns>Null if there is a <paramref name="problem"/>.</returns>
     public static CalendarPreview? Of(CalendarDefinition calendar, string? zone, DateTimeOffset from, DateTimeOffset to, out Problem? problem)
     {
         var wrong = new List<Problem>();

@@ -9,7 +9,7 @@ internal static partial class CauseExtractor
     // Java prints up to 1,024 frames for each exception of a chain.
     private const int MaxLines = 5000;
 
-    // An error that is followed by more ordinary output than this was probably survived.
+    // An error followed by more ordinary lines than this was probably not fatal.
     private const int MaxDistance = 60;
     private const RegexOptions Exact = RegexOptions.ExplicitCapture;
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | Exact;
@@ -45,7 +45,7 @@ internal static partial class CauseExtractor
         return best is { Line: var cause } ? Message(cause) : null;
     }
 
-    /// <summary>Whether the line only says that a tool failed, so that two jobs with this line need not have the same cause.</summary>
+    /// <summary>Whether the line only says that a tool failed. Two jobs with such a line may have different causes.</summary>
     public static bool IsTrailer(string line) => Trailer().IsMatch(line);
 
     private static Rank RankOf(List<string> lines, int at)

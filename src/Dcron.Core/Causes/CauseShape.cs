@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Causes;
 
-/// <summary>Reduces a cause to a key for grouping. In doubt it keeps a difference, because a wrong merge hides a failure and a wrong split does not.</summary>
+/// <summary>Reduces a cause to a grouping key. When in doubt it keeps a difference, because a wrong merge hides a failure and a wrong split does not.</summary>
 internal static partial class CauseShape
 {
     private const int MaxLength = 1000;
 
-    // Enough to tell /srv/in from /etc/app. Deeper directories are often named after a job, a customer or a run.
+    // Enough to distinguish /srv/in from /etc/app. Deeper directories are often named after a job, a customer or a run.
     private const int KeptDirectories = 2;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
@@ -28,7 +28,7 @@ internal static partial class CauseShape
         return string.Join('/', directories.Take(directories is ["tmp", ..] ? 1 : KeptDirectories).Append("<file>"));
     }
 
-    // These hit every program that uses the file system, whichever file it was writing.
+    // These errors affect every program on the file system, so the file name is irrelevant.
     [GeneratedRegex("no space left on device|disk quota exceeded|read-only file system", Options, Timeout.Infinite)]
     private static partial Regex FileSystemFault();
 
@@ -36,13 +36,13 @@ internal static partial class CauseShape
     [GeneratedRegex("""((?<=['"‘])(?<text>/[^'"’:]+)(?=['"’])|(?<text>[^\s'"‘’`()\[\]<>,;:=|]+))(:\d+(?![\w/]))*""", Options, Timeout.Infinite)]
     private static partial Regex Token();
 
-    // Only a known extension tells orders.dump from db1.internal or public.orders. "//host" is the start of a URL.
+    // Only a known extension distinguishes orders.dump from db1.internal or public.orders. "//host" is the start of a URL.
     [GeneratedRegex(
         @"^(~|\.\.?)?/[^/]|^(?!//[^/]*$).+\.(csv|tsv|txt|log|jsonl?|xml|ya?ml|toml|ini|conf|sql|sqlite|dump|bak|tmp|dat|parquet|avro|xlsx?|pdf|html?|png|jpe?g"
         + @"|tar|t?gz|bz2|xz|zst|zip|py|[cm]?js|ts|java|jar|cs|dll|sh|rb|php|go|c|cpp)$", Options, Timeout.Infinite)]
     private static partial Regex Path();
 
-    // Short numbers stay, because 404 is not 500. So do the digits of a host name such as db1001.
+    // Short numbers are kept, because 404 differs from 500, and so are the digits of a host name such as db1001.
     [GeneratedRegex(
         @"\d{4}-\d\d-\d\d|(?<![\d.])\d\d:\d\d(:\d\d)?([.,]\d+)?|\b(0x)?[0-9a-f-]{8,}\b|\b\d+(\.\d+)? ?(ms|s|(milli)?seconds)\b|(?<![a-z\d])\d{4,}|\d{6,}",
         Options, Timeout.Infinite)]

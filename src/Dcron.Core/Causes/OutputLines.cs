@@ -2,26 +2,26 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Causes;
 
-/// <summary>What a run wrote, as lines that can be quoted and compared.</summary>
+/// <summary>Splits a run's output into lines for quoting and comparison.</summary>
 public static partial class OutputLines
 {
     private const int MaxLength = 300;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
-    /// <summary>Without colours, control characters and empty lines; long ones are cut.</summary>
+    /// <summary>Removes colours, control characters and empty lines, and truncates long lines.</summary>
     public static List<string> Of(string? output) => [.. Whole(output).Select(line => Cut(line, 0))];
 
-    /// <summary>The lines that hold a text, whatever its case; long ones are cut around it.</summary>
+    /// <summary>The lines that contain the text, ignoring case. Long lines are truncated around the match.</summary>
     public static IEnumerable<string> With(string? output, string text) =>
         from line in Whole(output)
         let at = line.IndexOf(text, StringComparison.OrdinalIgnoreCase)
         where at >= 0
         select Cut(line, at + text.Length > MaxLength ? Math.Max(0, at - 40) : 0);
 
-    /// <summary>The line that most likely tells why a run failed, without its timestamp and log level. Null: the command wrote nothing.</summary>
+    /// <summary>The line that most likely explains a failure, without its timestamp and log level. Null if there is no output.</summary>
     public static string? Cause(List<string> lines) => CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
 
-    /// <summary>The lines of which the other run had none, their numbers aside.</summary>
+    /// <summary>The lines that do not occur in the earlier run, ignoring numbers.</summary>
     public static IEnumerable<string> New(List<string> lines, List<string> before)
     {
         var known = before.Select(line => Number().Replace(line, "#")).ToHashSet();
@@ -31,10 +31,10 @@ public static partial class OutputLines
     /// <summary>A key that is equal for lines with the same cause: it ignores times, ids and file names. It is not meant for display.</summary>
     public static string Shape(string line) => CauseShape.Of(line);
 
-    /// <summary>Without anything that a terminal would act on.</summary>
+    /// <summary>Removes terminal escape sequences and control characters.</summary>
     public static string Plain(string text) => Control().Replace(text, "");
 
-    /// <summary>Each line as it looked last. A progress bar redraws its line after a carriage return.</summary>
+    /// <summary>Each line as a terminal would finally show it. A progress bar redraws its line after a carriage return.</summary>
     public static IEnumerable<string> AsShown(string output) => Plain(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
 
     private static IEnumerable<string> Whole(string? output) => AsShown(output ?? "").Where(line => line != "");

@@ -2,7 +2,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>The cluster's recent changes, as a function of the journal entries that were applied. Not thread-safe.</summary>
+/// <summary>The cluster's recent changes, derived from the applied journal entries. Not thread-safe.</summary>
 public sealed class ChangeHistory
 {
     public const int MaxChanges = 1000;
@@ -77,17 +77,17 @@ public sealed class ChangeHistory
     {
         var (header, position) = (update.Header, changes.FindLastIndex(one => one.Header.Id == update.Header.Id));
         var change = position >= 0 ? changes[position] : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
-        // Who may see a change depends on its author's permissions, so nobody else may add to it.
+        // A change's visibility depends on its author's permissions, so only the author may add to it.
         var author = change.Header.Caller;
         if (author.Subject != header.Caller.Subject || !author.Covers(header.Caller) || !header.Caller.Covers(author)) return;
         change.Apply(update, now);
         if (position >= 0 && update.Steps.IsEmpty && !change.IsEmpty) return;
         if (position >= 0) changes.RemoveAt(position);
-        // The order of arrival is exact whatever the nodes' clocks say. Only an update that a failure has delayed is placed by its time.
+        // Arrival order does not depend on the nodes' clocks. Only an update delayed by a failure is positioned by its timestamp.
         if (!change.IsEmpty) changes.Insert(changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance) + 1, change);
     }
 
-    // The caller who uses most makes room, so nobody displaces another's undo. Tokens have their creator's subject, so more tokens give no more room.
+    // Evict from the caller with the largest share, so that no caller displaces another's undo history. Tokens share their creator's subject, and thus their quota.
     private void Evict(Func<StoredChange, int> size)
     {
         var shares = changes.GroupBy(change => change.Header.Caller.Subject, StringComparer.Ordinal);

@@ -3,7 +3,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>Adds to one change, and creates it if needed. It is safe to repeat.</summary>
+/// <summary>Adds to a change, creating it if needed. Idempotent.</summary>
 public sealed record ChangeUpdate(ChangeHeader Header)
 {
     public ImmutableArray<RecordedStep> Steps { get; init; } = [];
@@ -19,22 +19,22 @@ public sealed record ChangeUpdate(ChangeHeader Header)
     /// <summary>The first report of a run claims the undo. It is ignored while another run holds the claim.</summary>
     public ChangeProgress? Undoing { get; init; }
 
-    /// <summary>An estimate of its encoded size.</summary>
+    /// <summary>An estimate of the encoded size.</summary>
     public int Bytes => 256 + Steps.Sum(step => step.Bytes) + (10 * (Withdrawn.Length + Reverted.Length)) + (Doing?.Bytes ?? 0) + (Undoing?.Bytes ?? 0);
 }
 
-/// <summary>API node to the change log. Answered by a <see cref="ChangeAnswer"/>.</summary>
+/// <summary>A request from an API node to the change log, answered with a <see cref="ChangeAnswer"/>.</summary>
 public abstract record ChangeQuestion;
 
-/// <summary>Answered once it is durable.</summary>
+/// <summary>Records updates. The reply is sent once they are persisted.</summary>
 /// <param name="HasGap">The node had to discard updates.</param>
 public sealed record RecordChanges(ImmutableArray<ChangeUpdate> Updates, bool HasGap) : ChangeQuestion;
 
 /// <summary>The changes of callers whose permissions do not exceed this caller's, newest first.</summary>
 public sealed record ListChanges(Caller Caller, int Limit) : ChangeQuestion;
 
-/// <param name="Id"><see cref="Latest"/>: the caller's newest change that is not fully undone.</param>
-/// <param name="From">Where the page of steps begins: zero, or the <see cref="ChangeAnswer.Next"/> of the previous page.</param>
+/// <param name="Id">A change ID, or <see cref="Latest"/> for the caller's newest change that is not fully undone.</param>
+/// <param name="From">The start of the page of steps: zero, or the previous page's <see cref="ChangeAnswer.Next"/>.</param>
 public sealed record FindChange(Caller Caller, string Id, bool WithSteps = false, int From = 0) : ChangeQuestion
 {
     public const string Latest = "latest";
@@ -45,12 +45,12 @@ public sealed record ChangeAnswer(ImmutableArray<ChangeSummary> Changes)
     /// <summary>A page of the steps that are not reverted yet.</summary>
     public ImmutableArray<RecordedStep> Steps { get; init; } = [];
 
-    /// <summary>Zero: this is the last page.</summary>
+    /// <summary>The start of the next page, or zero on the last page.</summary>
     public int Next { get; init; }
 }
 
 /// <summary>A journal entry of the change log.</summary>
-/// <param name="HasGap">Changes that were made up to now may be missing.</param>
+/// <param name="HasGap">Changes made up to this entry may be missing.</param>
 public sealed record ChangeEntry(long Term, DateTimeOffset At, ImmutableArray<ChangeUpdate> Updates, bool HasGap);
 
 /// <param name="Changes">Oldest first.</param>

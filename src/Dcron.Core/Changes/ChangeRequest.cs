@@ -8,7 +8,7 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>A change as a program asks for it. Each action takes its own members, and refuses the others.</summary>
+/// <summary>A bulk change request from the API. Each action accepts only its own members.</summary>
 public sealed record ChangeRequest(string Action)
 {
     private const int MaxNamed = 50_000;
@@ -26,7 +26,7 @@ public sealed record ChangeRequest(string Action)
 
     public Right Needs => Actions[Action];
 
-    /// <summary>Null: those that <see cref="Search"/> and <see cref="Label"/> find.</summary>
+    /// <summary>If null, jobs are selected by <see cref="Search"/> and <see cref="Label"/>.</summary>
     public ImmutableArray<JobId>? Jobs { get; private init; }
 
     public string? Search { get; private init; }
@@ -39,7 +39,7 @@ public sealed record ChangeRequest(string Action)
     public string By { get; private init; } = "";
     public DateTimeOffset? Until { get; private init; }
 
-    /// <summary>Only if the proposal still has this <see cref="Proposal.Fingerprint"/>; null: whatever it is.</summary>
+    /// <summary>If set, the change is applied only if the proposal still has this <see cref="Proposal.Fingerprint"/>.</summary>
     public string? Fingerprint { get; private init; }
 
     public static bool TryRead(JsonElement root, DateTimeOffset now, [NotNullWhen(true)] out ChangeRequest? request, out IReadOnlyList<Problem> problems)
@@ -86,7 +86,7 @@ public sealed record ChangeRequest(string Action)
         }
     }
 
-    // To forget a filter must not mean all jobs.
+    // An omitted filter must not select all jobs.
     private static ChangeRequest WithJobs(ChangeRequest request, JobDocumentObject document)
     {
         if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.Flag("all") == true }.Count(said => said) != 1)
