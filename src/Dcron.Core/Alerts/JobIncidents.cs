@@ -120,9 +120,14 @@ public sealed class JobIncidents
     }
 
     // The failure count is known only for the latest failure. An alert that is still firing needs no threshold.
-    private bool Counts(Setback setback) =>
-        setback.Kind is not (AlertKind.Failed or AlertKind.Lost) || job.Definition.Alerts.AfterFailures is null or 1 || watch.Find(setback.Kind) is not null
-        || (job.ReachesThreshold && !job.Last.Any(end => end.At > setback.End.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled)));
+    private bool Counts(Setback setback)
+    {
+        var hasThreshold = setback.Kind is (AlertKind.Failed or AlertKind.Lost) && job.Definition.Alerts.AfterFailures is not (null or 1);
+        if (!hasThreshold || watch.Find(setback.Kind) is not null) return true;
+        if (!job.ReachesThreshold) return false;
+        var hasLaterResult = job.Last.Any(end => end.At > setback.End.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled));
+        return !hasLaterResult;
+    }
 
     // After an outage, the misfire policy skips the older due times and runs a later one in their place.
     private bool IsCaughtUp(Setback skip) =>

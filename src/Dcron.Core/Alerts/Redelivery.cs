@@ -18,9 +18,9 @@ internal static class Redelivery
     {
         var workedAt = line.Where(delivery => delivery.State == DeliveryState.Delivered).Max(delivery => (DateTimeOffset?)delivery.ChangedAt);
         var sent = line.SelectMany((delivery, turn) => AlertsOf(delivery).Select(alert => (Turn: turn, Alert: alert))).ToLookup(one => one.Alert.WatchKey);
+        var current = sent.SelectMany(same => same.Where(one => !same.Any(other => other.Turn > one.Turn && Supersedes(other.Alert, one.Alert))));
         return
-            from latest in sent.SelectMany(same => same.Where(one => !same.Any(other => other.Turn > one.Turn && Supersedes(other.Alert, one.Alert))))
-                .GroupBy(one => one.Turn, one => one.Alert)
+            from latest in current.GroupBy(one => one.Turn, one => one.Alert)
             let delivery = line[latest.Key]
             where IsRejected(delivery) ? workedAt > delivery.ChangedAt : IsPagedSummary(delivery, channel) && IsClosed(latest.Key)
             from alert in latest
@@ -29,7 +29,7 @@ internal static class Redelivery
 
         IEnumerable<Alert> AlertsOf(Delivery delivery) => delivery.IsTest ? [] : delivery.Alerts.Select(state.Alerts.GetValueOrDefault).OfType<Alert>();
 
-        // The summary's key is the subject of its first section.
+        // A pager identifies a summary by the subject of its first section.
         bool IsClosed(int turn) =>
             AlertWords.ByReason(AlertsOf(line[turn])) is [[var key, ..], ..]
             && sent[key.WatchKey].Any(one => one.Turn > turn && one.Alert.Kind == AlertKind.Recovered);

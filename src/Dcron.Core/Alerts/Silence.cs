@@ -30,10 +30,15 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     /// <summary>Its key in <see cref="AlertEntry.Forgotten"/>.</summary>
     internal string Key => "silence/" + Id;
 
-    public bool Covers(Alert alert, DateTimeOffset now) =>
-        now < Until && (Kinds.IsEmpty || Kinds.Contains(alert.Kind)) && (alert.IsAboutJob
-            ? Nodes.IsEmpty && (Jobs.IsEmpty || Jobs.Any(alert.IsNamed) || NamesUpstreamOf(alert)) && alert.Has(Labels)
-            : Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject));
+    public bool Covers(Alert alert, DateTimeOffset now)
+    {
+        if (now >= Until) return false;
+        if (!Kinds.IsEmpty && !Kinds.Contains(alert.Kind)) return false;
+        if (!alert.IsAboutJob) return Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject);
+        if (!Nodes.IsEmpty) return false;
+        var matchesJob = Jobs.IsEmpty || Jobs.Any(alert.IsNamed) || NamesUpstreamOf(alert);
+        return matchesJob && alert.Has(Labels);
+    }
 
     /// <summary>Whether it affects only jobs that have all of these labels.</summary>
     public bool IsWithin(ImmutableArray<JobLabel> labels) => labels.All(Labels.Contains);

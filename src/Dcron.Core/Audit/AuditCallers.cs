@@ -9,6 +9,10 @@ public static class AuditCallers
         new((caller?.Kind ?? CallerKind.Anonymous).ToString().ToLowerInvariant(), caller?.Name ?? "", caller?.TokenId ?? "", from, door);
 
     /// <param name="creator">As in <see cref="TokenState.CreatorOf"/>.</param>
-    public static AuditEntry WithTokenCreator(this AuditEntry entry, string? creator) =>
-        creator is null ? entry : entry with { Detail = $"token created by {creator}" + (entry.Detail.Length > 0 ? $"; {entry.Detail}" : "") };
+    public static AuditEntry WithTokenCreator(this AuditEntry entry, string? creator)
+    {
+        if (creator is null) return entry;
+        var detail = entry.Detail.Length > 0 ? $"; {entry.Detail}" : "";
+        return entry with { Detail = $"token created by {creator}{detail}" };
+    }
 }

@@ -19,9 +19,12 @@ public sealed record AuditQuery
     /// <summary>Exclusive end time.</summary>
     public DateTimeOffset? To { get; init; }
 
-    public bool Matches(AuditEntry entry) =>
-        (Who is null || Who == entry.Who.Name || Who == entry.Who.TokenId)
-        && (Action is null || Action == entry.Action || entry.Action.StartsWith(Action + ".", StringComparison.Ordinal))
-        && (Thing is null || Thing == entry.Thing) && (Outcome is null || Outcome == entry.Outcome)
-        && (From is null || entry.At >= From) && (To is null || entry.At < To);
+    public bool Matches(AuditEntry entry)
+    {
+        if (Who is not null && Who != entry.Who.Name && Who != entry.Who.TokenId) return false;
+        if (Action is not null && Action != entry.Action && !entry.Action.StartsWith(Action + ".", StringComparison.Ordinal)) return false;
+        if (Thing is not null && Thing != entry.Thing) return false;
+        if (Outcome is not null && Outcome != entry.Outcome) return false;
+        return (From is null || entry.At >= From) && (To is null || entry.At < To);
+    }
 }

@@ -35,8 +35,18 @@ public static class AuditSize
     }
 
     // Replaces control characters: PostgreSQL rejects NUL, and a line break could forge a table row.
-    private static string Line(string text, int most) => string.Concat(
-        text.EnumerateRunes().Take(most + 1).Select((rune, i) => i == most ? "…" : Rune.IsControl(rune) ? " " : rune.ToString()));
+    private static string Line(string text, int maxLength)
+    {
+        var line = new StringBuilder();
+        var count = 0;
+        foreach (var rune in text.EnumerateRunes())
+        {
+            if (count++ == maxLength) return line.Append('…').ToString();
+            line.Append(Rune.IsControl(rune) ? " " : rune.ToString());
+        }
+
+        return line.ToString();
+    }
 
     private static string? Document(string? json) =>
         json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocument ? $$"""{"leftOut":"a document of {{bytes}} bytes"}""" : json;
