@@ -10,7 +10,7 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Tests.Housekeeping;
 
-/// <summary>What newer releases of etcd answer: a learner refuses, and only root may compact or ask for the status.</summary>
+/// <summary>Behaviour of newer etcd releases: a learner rejects requests, and only root may compact or read the status.</summary>
 public sealed class NewerReleasesSpec
 {
     private const long GiB = 1L << 30;
@@ -27,7 +27,7 @@ public sealed class NewerReleasesSpec
         await using var learner = await FakeMember.StartAsync(call => call.Method == "Status" ? Status(isLearner: true) : Learner);
         var settings = Settings.For([voter.Endpoint, learner.Endpoint]);
 
-        // Each connection begins at any of its endpoints.
+        // Each connection starts at a random endpoint, so repeat until one has tried the learner.
         for (var i = 0; !learner.Calls.Contains("Range"); i++)
         {
             using var connection = new EtcdConnection(settings, TimeProvider.System);

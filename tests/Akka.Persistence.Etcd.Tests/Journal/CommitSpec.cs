@@ -10,7 +10,7 @@ using Google.Protobuf;
 
 namespace Akka.Persistence.Etcd.Tests.Journal;
 
-/// <summary>What becomes of a transaction that is sent twice, as it is when the answer to the first attempt was lost.</summary>
+/// <summary>Transactions that are sent twice, as happens when the first response is lost.</summary>
 public sealed class CommitSpec : IDisposable
 {
     private readonly EtcdConnection connection;
@@ -53,7 +53,7 @@ public sealed class CommitSpec : IDisposable
         var seen = new ConcurrentBag<(string Name, double Value)>();
         using var listener = Listen(seen);
 
-        // No other spec, of those that run beside this one, commits just so many.
+        // No spec that runs in parallel commits exactly 97 events.
         await commit.RunAsync(Transaction(NewWrite("a", 1, 97, "x")));
         await commit.RunAsync(Transaction(NewWrite("a", 1, 97, "y")));
 

@@ -10,7 +10,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Journal;
 
-/// <summary>Streams of more than a page.</summary>
+/// <summary>Event streams longer than one page.</summary>
 public sealed class LongStreamSpec : JournalTest
 {
     private readonly SharedEtcd etcd;
@@ -38,7 +38,7 @@ public sealed class LongStreamSpec : JournalTest
     [Fact]
     public async Task May_have_wide_gaps()
     {
-        // Gaps come of rejected events.
+        // Rejected events leave gaps.
         await WriteWellAsync(Each(Enumerable.Range(0, 2_500).Select(n => Event(1 + n * 1_000L, $"e{n}"))));
 
         var all = await ReplayAsync(from: 0);
@@ -93,7 +93,7 @@ public sealed class LongStreamSpec : JournalTest
         Assert.Single(await probe.KeysAsync(prefix + "j/"));
     }
 
-    /// <summary>Puts the deadline of the first call into the past, and those of all others far ahead.</summary>
+    /// <summary>Makes the first call's deadline expire immediately, and puts all later deadlines far in the future.</summary>
     private sealed class LateOnce : TimeProvider
     {
         private int asked;

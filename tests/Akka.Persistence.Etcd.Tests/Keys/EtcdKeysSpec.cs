@@ -8,7 +8,7 @@ public sealed class EtcdKeysSpec
 {
     private static readonly EtcdKeys Keys = new("akka/");
 
-    // Made of what could break a key, mostly.
+    // Ids consist mostly of characters that could break the key encoding.
     private static readonly Gen<string> Ids = Gen.OneOf(Gen.Const("/"), Gen.Const("%"), Gen.Const("0"), Gen.Const("a"), Gen.Const("\n"), Gen.Const("2F"), Gen.Const("ü"), Gen.Const("-"))
         .Array[1, 6].Select(string.Concat);
 

@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 
 public sealed class EtcdLeaseSpec(SharedEtcd etcd) : LeaseContract
 {
-    // An owner that a busy machine keeps from prolonging its lease loses it; a loss is noticed after a third of that time.
+    // Long enough for an owner to renew on a busy machine. A loss is detected after a third of this timeout.
     protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.Fresh("akka.coordination.lease.etcd { heartbeat-timeout = 6s, lease-operation-timeout = 30s }"));
 
     protected override async Task TakeAwayAsync(string leaseName)

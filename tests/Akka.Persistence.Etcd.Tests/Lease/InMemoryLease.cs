@@ -3,7 +3,7 @@ using Akka.Coordination;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>A lease within this process: it shows that the contract is right, and what is left of it without a store.</summary>
+/// <summary>An in-process lease, which validates the contract without a store.</summary>
 public sealed class InMemoryLease(LeaseSettings settings) : Coordination.Lease(settings)
 {
     private static readonly ConcurrentDictionary<string, InMemoryLease> Holders = new(StringComparer.Ordinal);

@@ -5,10 +5,7 @@ using AkkaLease = Akka.Coordination.Lease;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>
-/// What <see cref="AkkaLease"/> promises: one owner at a time holds a lease of a name, until it releases or loses it. The lease's own
-/// spec derives from this and says how to start.
-/// </summary>
+/// <summary>The guarantee of <see cref="AkkaLease"/>: one owner at a time holds a named lease, until it releases or loses it. Each implementation's spec derives from this class and supplies the configuration.</summary>
 public abstract class LeaseContract : IAsyncLifetime
 {
     private static int opened;
@@ -17,12 +14,12 @@ public abstract class LeaseContract : IAsyncLifetime
 
     protected ActorSystem System => nodes[0];
 
-    /// <summary>With a store that holds no lease. The section at <see cref="LeasePath"/> has the class of the lease.</summary>
+    /// <summary>Returns a configuration with an empty store. The section at <see cref="LeasePath"/> names the lease class.</summary>
     protected abstract Task<Config> ConfigureAsync();
 
     protected virtual string LeasePath => "akka.coordination.lease.etcd";
 
-    /// <summary>Takes the lease away from its owner, as a fault of the store would.</summary>
+    /// <summary>Revokes the lease from its owner, as a store failure would.</summary>
     protected abstract Task TakeAwayAsync(string leaseName);
 
     public virtual async ValueTask InitializeAsync()
@@ -38,7 +35,7 @@ public abstract class LeaseContract : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    /// <param name="node">0 or 1: which actor system asks.</param>
+    /// <param name="node">The index of the requesting actor system, 0 or 1.</param>
     protected AkkaLease Open(string name, string owner, int node = 0) => LeaseProvider.Get(nodes[node]).GetLease(name, LeasePath, owner);
 
     protected static string NewName() => $"lease/{Interlocked.Increment(ref opened)} ä";

@@ -6,7 +6,7 @@ using AkkaLease = Akka.Coordination.Lease;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>A lease whose etcd is killed or stands still: never do two owners hold it, and a healthy owner keeps it as long as etcd can serve.</summary>
+/// <summary>etcd members are killed or frozen. Two owners never hold the lease at once, and a healthy owner keeps it while etcd is available.</summary>
 public sealed class LeaseFaultsSpec : IAsyncLifetime
 {
     // Long enough for an election on a busy machine.
@@ -26,7 +26,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     [Fact]
     public async Task An_owner_whose_etcd_was_killed_knows_before_another_can_have_the_lease()
     {
-        // Not the leader: etcd counts the time of its leases anew under the next one.
+        // Avoid the leader, because a new leader resets the TTL of all leases.
         var used = (await cluster.FollowersAsync())[0];
         var a = Open("a", [used.Endpoint]);
         var b = Open("b", cluster.Endpoints.Where(e => e != used.Endpoint));
@@ -57,7 +57,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
         else used.Freeze();
         try
         {
-            // Longer than the time-to-live: without keep-alives another would have it by then.
+            // Longer than the TTL, so without keep-alives the other owner would acquire the lease.
             var since = TimeProvider.System.GetTimestamp();
             while (TimeProvider.System.GetElapsedTime(since) < TimeSpan.FromSeconds(10))
             {
@@ -112,7 +112,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
         return LeaseProvider.Get(nodes[^1]).GetLease("the lease", "akka.coordination.lease.etcd", owner);
     }
 
-    // While the members agree on a leader, nobody can say who holds it.
+    // Acquiring can fail during a leader election.
     private static async Task<bool> TryAsync(AkkaLease lease)
     {
         try

@@ -3,10 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Persistence.Etcd.Tests.Manual;
 
-/// <summary>
-/// public-surface.txt holds, a line each, what programs can use of the package. They are compiled against it, so lines are only added, never
-/// changed or taken away.
-/// </summary>
+/// <summary>public-surface.txt lists the package's public API, one member per line. Programs are compiled against it, so lines may be added but never changed or removed.</summary>
 public sealed class PublicSurfaceSpec
 {
     private const BindingFlags Declared =
@@ -50,9 +47,9 @@ public sealed class PublicSurfaceSpec
     private static bool IsForOthers(MethodBase method, Type type)
     {
         if (!method.IsPublic && (type.IsSealed || !(method.IsFamily || method.IsFamilyOrAssembly))) return false;
-        // An override is there by its base.
+        // An override is covered by its base declaration.
         if (method is MethodInfo info && info.GetBaseDefinition() != info) return false;
-        // And what the compiler gives a record besides its properties is there by its being one.
+        // Skip a record's compiler-generated members, except its properties.
         return !method.IsDefined(typeof(CompilerGeneratedAttribute)) || method.Name.Split('_')[0] is "get" or "set";
     }
 

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Persistence.Etcd.Tests.Manual;
 
-/// <summary>The C# of the library's manual, so that it compiles: <see cref="ManualSpec"/> looks for each of its snippets here.</summary>
+/// <summary>Compiles the C# snippets of the library's README. <see cref="ManualSpec"/> checks that each one appears here.</summary>
 internal static class Snippets
 {
     public static void SetUp(HostApplicationBuilder builder)

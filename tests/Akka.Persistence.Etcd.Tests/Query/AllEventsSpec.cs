@@ -9,7 +9,7 @@ using Reactive.Streams;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>The events of all persistence ids, with hardly any memory: several passes over the keys.</summary>
+/// <summary>Queries over all persistence ids, with buffers so small that they need several passes over the keys.</summary>
 public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
 {
     protected override string JournalId => JournalSettings.Section;
@@ -75,7 +75,7 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
         Assert.Equal(count, await reader.Ended.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System));
     }
 
-    /// <summary>Asks for so many elements at once, and for no more.</summary>
+    /// <summary>Requests exactly the given number of elements, all at once.</summary>
     private sealed class ExactReader<T>(int count) : ISubscriber<T>
     {
         private readonly TaskCompletionSource<int> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);

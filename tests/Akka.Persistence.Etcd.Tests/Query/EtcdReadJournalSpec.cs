@@ -16,7 +16,7 @@ public sealed class EtcdEventsByIdSpec(SharedEtcd etcd) : EventsByIdContract
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
-/// <summary>The same in several pages, which are read ahead.</summary>
+/// <summary>Runs the contract with small pages, which exercises read-ahead.</summary>
 public sealed class EtcdEventsByIdInSmallPiecesSpec(SharedEtcd etcd) : EventsByIdContract
 {
     protected override string JournalId => JournalSettings.Section;
@@ -46,7 +46,7 @@ public sealed class EtcdEventsByTagSpec(SharedEtcd etcd) : EventsByTagContract
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
 
-/// <summary>The same with hardly any memory: several passes over the index, several pages of everything.</summary>
+/// <summary>Runs the contract with tiny buffers, which forces several pages and several passes over the index.</summary>
 public sealed class EtcdEventsByTagInSmallPiecesSpec(SharedEtcd etcd) : EventsByTagContract
 {
     protected override string JournalId => JournalSettings.Section;

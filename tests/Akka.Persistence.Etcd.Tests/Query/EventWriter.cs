@@ -4,7 +4,7 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Persists texts under one persistence id, and deletes them.</summary>
+/// <summary>Persists and deletes string events under one persistence id.</summary>
 internal sealed class EventWriter : UntypedPersistentActor
 {
     private IActorRef? deleter;
@@ -45,7 +45,7 @@ internal sealed class EventWriter : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        // what was persisted is of no interest here
+        // The writer has no state to recover.
     }
 
     internal sealed record Write(ImmutableArray<string> Events);
@@ -55,9 +55,7 @@ internal sealed class EventWriter : UntypedPersistentActor
     internal sealed record Delete(long ToSequenceNr);
 }
 
-/// <summary>
-/// Tags a text with its words that begin with <c>#</c>, and makes two events of a text with a <c>+</c> when it is read back.
-/// </summary>
+/// <summary>Tags an event with its words that begin with <c>#</c>. On read, splits it into separate events at each <c>+</c>.</summary>
 public sealed class TextAdapter : IEventAdapter
 {
     public string Manifest(object evt) => "";

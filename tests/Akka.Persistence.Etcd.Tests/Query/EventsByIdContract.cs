@@ -3,12 +3,12 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Events of one persistence id, those that are there and those to come.</summary>
+/// <summary>Current and live queries by persistence id.</summary>
 public abstract class EventsByIdContract : ReadJournalContract
 {
     private ICurrentEventsByPersistenceIdQuery Current => Journal<ICurrentEventsByPersistenceIdQuery>();
 
-    /// <summary>Whether what is read is what the event adapters make of the stored event.</summary>
+    /// <summary>Whether queries return the event adapters' output instead of the stored event.</summary>
     protected virtual bool AdaptsEvents => true;
 
     private IEventsByPersistenceIdQuery Live => Journal<IEventsByPersistenceIdQuery>();

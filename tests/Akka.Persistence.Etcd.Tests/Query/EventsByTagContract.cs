@@ -3,14 +3,14 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Events that carry a tag, of all persistence ids, in the order of their offsets.</summary>
+/// <summary>Queries by tag, across all persistence ids and in offset order.</summary>
 public abstract class EventsByTagContract : ReadJournalContract
 {
     private ICurrentEventsByTagQuery Current => Journal<ICurrentEventsByTagQuery>();
 
     private IEventsByTagQuery Live => Journal<IEventsByTagQuery>();
 
-    /// <summary>Whether <see cref="Offset.FromEnd"/> is understood.</summary>
+    /// <summary>Whether the journal supports <see cref="Offset.FromEnd"/>.</summary>
     protected virtual bool ReadsFromEnd => false;
 
     [Fact]

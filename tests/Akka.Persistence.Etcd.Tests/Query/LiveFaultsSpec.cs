@@ -6,7 +6,7 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Live streams with real etcd servers that are killed, stopped and compacted under them: nothing is lost, nothing comes twice.</summary>
+/// <summary>Live queries while real etcd servers are killed, frozen and compacted. No event may be lost or duplicated.</summary>
 public sealed class LiveFaultsSpec
 {
     [Fact]
@@ -84,7 +84,7 @@ public sealed class LiveFaultsSpec
         await WriteAsync(writer, "1 #t", "2");
         var streams = await StreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
 
-        // A member keeps the tokens that it has given in memory.
+        // A member keeps its tokens only in memory, so a restart invalidates them.
         await cluster.Members[0].KillAsync();
         await WriteAsync(writer, "3 #t");
         await cluster.RestartAsync(cluster.Members[0]);

@@ -3,7 +3,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Which persistence ids there are.</summary>
+/// <summary>Current and live queries for persistence ids.</summary>
 public abstract class PersistenceIdsContract : ReadJournalContract
 {
     [Fact]

@@ -8,10 +8,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>
-/// What a read journal promises by the interfaces of Akka.Persistence.Query: current streams end with what was there when they began,
-/// live ones go on. A journal's own spec derives from the parts of this and says how to start.
-/// </summary>
+/// <summary>The guarantees of Akka.Persistence.Query: current queries complete with the data that existed when they started, and live queries continue. Each journal's specs derive from the subclasses and supply the configuration.</summary>
 public abstract class ReadJournalContract : IAsyncLifetime
 {
     private ActorSystem? system;
@@ -22,7 +19,7 @@ public abstract class ReadJournalContract : IAsyncLifetime
 
     protected IMaterializer Materializer => materializer ?? throw new InvalidOperationException("The contract has not been started.");
 
-    /// <summary>A configuration with the journal and an empty store. Adapter <see cref="TextAdapter"/> is added to <see cref="JournalId"/>.</summary>
+    /// <summary>Returns a configuration with the journal and an empty store. <see cref="TextAdapter"/> is then added to <see cref="JournalId"/>.</summary>
     protected abstract Task<Config> ConfigureAsync();
 
     /// <summary>The path of the write journal in the configuration.</summary>
@@ -43,7 +40,7 @@ public abstract class ReadJournalContract : IAsyncLifetime
             """);
         system = ActorSystem.Create("contract", adapters.WithFallback(await ConfigureAsync()));
         materializer = system.Materializer();
-        // Away from the few threads of the test runner: a journal may wait for an actor here.
+        // Run off the test runner's few threads, because opening a journal may block on an actor.
         journal = await Task.Run(() => Open(system));
     }
 
@@ -57,7 +54,7 @@ public abstract class ReadJournalContract : IAsyncLifetime
     protected TQuery Journal<TQuery>()
         where TQuery : IReadJournal => Assert.IsAssignableFrom<TQuery>(journal);
 
-    /// <summary>Persists the texts one by one, and returns the writer for more.</summary>
+    /// <summary>Creates a writer and persists the texts one at a time.</summary>
     protected async Task<IActorRef> WrittenAsync(string id, params string[] texts)
     {
         var writer = System.ActorOf(Props.Create(() => new EventWriter(id)));

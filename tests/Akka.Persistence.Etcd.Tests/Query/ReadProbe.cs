@@ -3,7 +3,7 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>Reads a stream one element at a time, and asks for no element before its turn.</summary>
+/// <summary>Reads a stream one element at a time, without requesting ahead.</summary>
 internal sealed class ReadProbe<T>(ISinkQueue<T> queue, UniqueKillSwitch kill)
 {
     private Task<Akka.Util.Option<T>>? asked;
@@ -27,10 +27,10 @@ internal sealed class ReadProbe<T>(ISinkQueue<T> queue, UniqueKillSwitch kill)
         if (next.HasValue) Assert.Fail($"The stream was to end, but there is {next.Value}.");
     }
 
-    /// <summary>Asks for the next element and does not wait for it: from then on the stream is known to run.</summary>
+    /// <summary>Requests the next element without waiting for it, which ensures that the stream is running.</summary>
     public void Ask() => asked ??= queue.PullAsync();
 
-    /// <summary>Whether the element that was asked for is not there.</summary>
+    /// <summary>True if the requested element has not arrived yet.</summary>
     public bool IsWaiting => asked is { IsCompleted: false };
 
     public void Cancel() => kill.Shutdown();

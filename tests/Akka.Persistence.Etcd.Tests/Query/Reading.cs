@@ -9,7 +9,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>An actor system with journal and read journal on etcd servers of the test's own.</summary>
+/// <summary>An actor system with a journal and a read journal on the test's own etcd servers.</summary>
 internal sealed class Reading : IAsyncDisposable
 {
     private readonly ActorSystem system;

@@ -6,7 +6,7 @@ using Akka.Persistence.Sql.Query;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>The read journal of Akka.Persistence.Sql on SQLite, run by the same contracts: it shows that they are right.</summary>
+/// <summary>Akka.Persistence.Sql's read journal on SQLite, which validates the contracts against another implementation.</summary>
 internal sealed class SqlJournal : IDisposable
 {
     public const string Id = "akka.persistence.journal.sql";
@@ -29,7 +29,7 @@ internal sealed class SqlJournal : IDisposable
             }
             catch (AggregateException e) when (e.InnerException is AskTimeoutException && tries < 12)
             {
-                // It gives its tables 5 s, and a busy machine may need longer to make them.
+                // The plugin allows 5 s to create its tables, and a busy machine may need longer.
             }
         }
     }
@@ -43,7 +43,7 @@ internal sealed class SqlJournal : IDisposable
         }
         catch (IOException)
         {
-            // The plugin does not stop making its tables when its system ends: what it has just made stays in the folder for temporary files.
+            // The plugin may still be creating tables after its actor system stops. Leave those files in the temp directory.
         }
     }
 }
@@ -52,7 +52,7 @@ public sealed class SqlEventsByIdSpec : EventsByIdContract
 {
     private readonly SqlJournal journal = new();
 
-    // As of 1.5.73 it counts the adapted events, and gives out the stored one as often.
+    // As of 1.5.73, the plugin emits the stored event once per adapted event.
     protected override bool AdaptsEvents => false;
 
     protected override string JournalId => SqlJournal.Id;

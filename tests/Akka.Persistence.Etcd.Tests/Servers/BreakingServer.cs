@@ -3,9 +3,7 @@ using System.Net.Sockets;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>
-/// Speaks just enough HTTP/2 to break every connection in the middle of the first request: it takes one byte of it, and no more.
-/// </summary>
+/// <summary>Implements just enough HTTP/2 to accept one byte of each connection's first request and then close the connection.</summary>
 internal sealed class BreakingServer : IDisposable
 {
     private const int Preface = 24;
@@ -26,7 +24,6 @@ internal sealed class BreakingServer : IDisposable
 
     public string Endpoint => $"http://{listener.LocalEndpoint}";
 
-    /// <summary>How many requests were cut off.</summary>
     public int Broken => Volatile.Read(ref broken);
 
     public void Dispose() => listener.Dispose();
@@ -39,7 +36,7 @@ internal sealed class BreakingServer : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // disposed
+            // The listener was disposed.
         }
     }
 

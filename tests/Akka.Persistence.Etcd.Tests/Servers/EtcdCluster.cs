@@ -25,21 +25,21 @@ internal sealed class EtcdCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Starts every member, with the data it had.</summary>
+    /// <summary>Starts every member with its existing data.</summary>
     public async Task StartAllAsync()
     {
         foreach (var member in members) member.Launch(peers);
         foreach (var member in members) await member.ReadyAsync();
     }
 
-    /// <summary>Starts one member again that was killed.</summary>
+    /// <summary>Restarts a killed member.</summary>
     public Task RestartAsync(EtcdServer member)
     {
         member.Launch(peers);
         return member.ReadyAsync();
     }
 
-    /// <summary>The member that leads now. While the members elect one, which a busy machine makes them do, it is waited for.</summary>
+    /// <summary>Returns the current leader. Waits out any election, which a busy machine can trigger.</summary>
     public async Task<EtcdServer> LeaderAsync()
     {
         using var patience = new CancellationTokenSource(Patience, TimeProvider.System);
@@ -54,7 +54,7 @@ internal sealed class EtcdCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Members that do not lead: without one of them the others go on serving.</summary>
+    /// <summary>Stopping one of these members does not interrupt the cluster.</summary>
     public async Task<IReadOnlyList<EtcdServer>> FollowersAsync()
     {
         var leader = await LeaderAsync();

@@ -6,10 +6,10 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 /// <summary>The configuration of an actor system that keeps its journal and snapshots in etcd.</summary>
 internal static class EtcdPlugins
 {
-    /// <summary>For the test kit: an actor system may take long to start beside others.</summary>
+    /// <summary>Long test kit timeouts, because an actor system can start slowly when tests run in parallel.</summary>
     public static Config Patient { get; } = ConfigurationFactory.ParseString("akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s }");
 
-    /// <param name="more">Further settings, from the root.</param>
+    /// <param name="more">Additional root-level settings.</param>
     public static Config Config(IEnumerable<string> endpoints, string prefix = "akka/", string more = "") => ConfigurationFactory.ParseString($$"""
         {{more}}
         {{Settings.Hocon(endpoints, $"key-prefix = \"{prefix}\"")}}
