@@ -21,7 +21,7 @@ public sealed class NewerReleasesSpec
     private static readonly Status Learner = new(StatusCode.FailedPrecondition, "etcdserver: rpc not supported for learner");
 
     [Fact]
-    public async Task A_learner_sends_calls_to_the_next_member_and_is_named_in_the_health()
+    public async Task Calls_skip_a_learner_and_the_health_check_names_it()
     {
         await using var voter = await FakeMember.StartAsync(call => Serve(call));
         await using var learner = await FakeMember.StartAsync(call => call.Method == "Status" ? Status(isLearner: true) : Learner);
@@ -42,7 +42,7 @@ public sealed class NewerReleasesSpec
     }
 
     [Fact]
-    public async Task A_member_that_may_not_tell_its_status_is_there_and_the_missing_right_is_named()
+    public async Task A_member_that_denies_status_requests_is_healthy_with_a_permission_hint()
     {
         await using var member = await FakeMember.StartAsync(call => call.Method is "Status" or "Alarm" ? Denied : Serve(call));
 
@@ -53,7 +53,7 @@ public sealed class NewerReleasesSpec
     }
 
     [Fact]
-    public async Task A_database_that_nears_its_quota_is_told_of_before_it_is_full()
+    public async Task Reports_degraded_when_the_database_nears_its_quota()
     {
         var status = Status();
         await using var member = await FakeMember.StartAsync(call => call.Method == "Status" ? status : Serve(call));
@@ -72,7 +72,7 @@ public sealed class NewerReleasesSpec
     }
 
     [Fact]
-    public async Task Says_that_it_may_not_compact_until_somebody_else_does()
+    public async Task Reports_denied_compaction_until_another_client_compacts()
     {
         var (revision, compacted) = (5L, 0L);
         await using var member = await FakeMember.StartAsync(call =>
@@ -95,7 +95,7 @@ public sealed class NewerReleasesSpec
     }
 
     [Fact]
-    public async Task Health_has_an_answer_soon_when_no_member_answers()
+    public async Task Health_check_returns_promptly_when_no_member_responds()
     {
         await using var silent = await FakeMember.StartAsync(_ => null);
         var settings = Settings.For([silent.Endpoint], "attempt-timeout = 500ms, deadline = 600s");

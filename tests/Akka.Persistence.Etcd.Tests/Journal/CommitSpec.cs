@@ -37,7 +37,7 @@ public sealed class CommitSpec : IDisposable
     }
 
     [Fact]
-    public async Task Does_not_take_the_events_of_another_for_its_own()
+    public async Task Reports_a_conflict_for_the_events_of_another_writer()
     {
         await commit.RunAsync(Transaction(NewWrite("a", 1, 3, "x")));
 
@@ -48,7 +48,7 @@ public sealed class CommitSpec : IDisposable
     }
 
     [Fact]
-    public async Task Measures_how_long_it_took_how_much_it_held_and_that_another_was_quicker()
+    public async Task Records_duration_size_and_conflict_metrics()
     {
         var seen = new ConcurrentBag<(string Name, double Value)>();
         using var listener = Listen(seen);

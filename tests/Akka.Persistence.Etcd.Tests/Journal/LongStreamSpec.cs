@@ -23,7 +23,7 @@ public sealed class LongStreamSpec : JournalTest
     private LongStreamSpec(SharedEtcd etcd, string prefix, ITestOutputHelper output) : base(etcd.Plugins(prefix), output) => (this.etcd, this.prefix) = (etcd, prefix);
 
     [Fact]
-    public async Task Are_read_whole_and_from_any_place()
+    public async Task Replays_a_long_stream_completely_and_from_any_position()
     {
         await WriteWellAsync(Each(Events(1, 3_500)));
         await DeleteAsync(700);
@@ -36,7 +36,7 @@ public sealed class LongStreamSpec : JournalTest
     }
 
     [Fact]
-    public async Task May_have_wide_gaps()
+    public async Task Replays_a_stream_with_large_sequence_number_gaps()
     {
         // Rejected events leave gaps.
         await WriteWellAsync(Each(Enumerable.Range(0, 2_500).Select(n => Event(1 + n * 1_000L, $"e{n}"))));
@@ -49,7 +49,7 @@ public sealed class LongStreamSpec : JournalTest
     }
 
     [Fact]
-    public async Task Are_cut_within_an_atomic_write()
+    public async Task Replay_and_delete_bounds_can_split_an_atomic_write()
     {
         var big = new string('x', 20_000);
         await WriteWellAsync(Each(Events(1, 10)));
@@ -65,7 +65,7 @@ public sealed class LongStreamSpec : JournalTest
     }
 
     [Fact]
-    public async Task Are_read_one_by_one_at_first_when_a_page_took_too_long()
+    public async Task Page_size_restarts_at_one_event_after_a_timeout()
     {
         await WriteWellAsync(Each(Events(1, 10)));
         using var connection = new EtcdConnection(Settings.For([etcd.Endpoint], "attempt-timeout = 40ms, deadline = 40ms"), new LateOnce());
@@ -78,7 +78,7 @@ public sealed class LongStreamSpec : JournalTest
     }
 
     [Fact]
-    public async Task Take_their_index_keys_along_when_they_are_deleted()
+    public async Task Deleting_events_also_deletes_their_tag_index_keys()
     {
         using var probe = new Probe(etcd.Endpoint);
         await WriteWellAsync(Each(Enumerable.Range(1, 10).Select(n => Event(n, new Tagged($"e{n}", ["red", n % 2 == 0 ? "even" : "odd/"])))));

@@ -13,7 +13,7 @@ public sealed class EtcdKeysSpec
         .Array[1, 6].Select(string.Concat);
 
     [Fact]
-    public void Keeps_every_event_in_the_range_of_its_own_id_and_of_no_other() =>
+    public void An_event_key_is_only_in_the_range_of_its_own_id() =>
         Gen.Select(Ids, Ids, Gen.Long[0, long.MaxValue]).Seeded().Sample((a, b, number) =>
         {
             var key = Keys.Event(a, number);
@@ -21,7 +21,7 @@ public sealed class EtcdKeysSpec
         });
 
     [Fact]
-    public void Sorts_events_by_their_numbers_and_reads_them_back() =>
+    public void Event_keys_sort_by_sequence_number_and_round_trip() =>
         Gen.Select(Ids, Gen.Long[0, long.MaxValue], Gen.Long[0, long.MaxValue]).Seeded().Sample((id, x, y) =>
         {
             Assert.Equal(Math.Sign(x.CompareTo(y)), Math.Sign(Compare(Keys.Event(id, x), Keys.Event(id, y))));
@@ -29,7 +29,7 @@ public sealed class EtcdKeysSpec
         });
 
     [Fact]
-    public void Reads_ids_and_tags_back() =>
+    public void Ids_and_tags_round_trip_through_keys() =>
         Gen.Select(Ids, Ids).Seeded().Sample((id, tag) =>
         {
             Assert.Equal(id, Keys.PersistenceIdOf(Keys.PersistenceId(id)));

@@ -49,7 +49,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_singleton_runs_only_where_its_lease_is_held_and_stops_when_that_is_lost()
+    public async Task The_singleton_runs_only_while_it_holds_the_lease()
     {
         var node = await JoinAsync();
         var intruder = Lease(node, "lease-test-singleton-akka://lease-test/user/manager", "intruder");
@@ -70,7 +70,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_lease_majority_one_of_two_nodes_goes_on_alone_whichever_it_is()
+    public async Task With_lease_majority_the_survivor_of_two_nodes_stays_up()
     {
         var (first, second) = await PairAsync();
         await first.Terminate();
@@ -79,7 +79,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_lease_majority_the_side_that_does_not_get_the_lease_ends()
+    public async Task With_lease_majority_the_side_without_the_lease_terminates()
     {
         var (first, second) = await PairAsync();
         Assert.True(await Lease(second, "lease-test-akka-sbr", "the other side").Acquire());

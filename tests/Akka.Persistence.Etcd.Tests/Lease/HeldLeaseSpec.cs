@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 public sealed class HeldLeaseSpec
 {
     [Fact]
-    public async Task Tells_of_its_loss_when_each_keep_alive_breaks_while_it_is_sent()
+    public async Task Reports_the_lease_lost_when_every_keep_alive_connection_breaks()
     {
         using var server = new BreakingServer();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);

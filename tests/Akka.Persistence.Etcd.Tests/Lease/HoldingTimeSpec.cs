@@ -8,7 +8,7 @@ public sealed class HoldingTimeSpec
     private readonly FakeTimeProvider clock = new();
 
     [Fact]
-    public void Ends_at_four_fifths_of_the_time_to_live_counted_from_before_the_request()
+    public void Expires_at_four_fifths_of_the_TTL_measured_from_the_request()
     {
         var time = new HoldingTime(clock, TimeSpan.FromSeconds(10), HoldingTime.Now(clock));
         clock.Advance(TimeSpan.FromSeconds(7));
@@ -19,7 +19,7 @@ public sealed class HoldingTimeSpec
     }
 
     [Fact]
-    public void Begins_anew_with_each_renewal_from_when_that_was_asked_for()
+    public void A_renewal_counts_from_the_time_of_its_request()
     {
         var time = new HoldingTime(clock, TimeSpan.FromSeconds(10), HoldingTime.Now(clock));
         clock.Advance(TimeSpan.FromSeconds(3));
@@ -32,7 +32,7 @@ public sealed class HoldingTimeSpec
     [Theory]
     [InlineData(1, 60)]
     [InlineData(9, -300)]
-    public void Counts_the_time_that_the_machine_slept_and_no_wall_clock_that_was_set_back(int monotonic, int wall)
+    public void Counts_suspended_time_and_ignores_a_wall_clock_set_back(int monotonic, int wall)
     {
         var clocks = new TwoClocks();
         var time = new HoldingTime(clocks, TimeSpan.FromSeconds(10), HoldingTime.Now(clocks));

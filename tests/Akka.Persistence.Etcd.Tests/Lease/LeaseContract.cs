@@ -41,7 +41,7 @@ public abstract class LeaseContract : IAsyncLifetime
     protected static string NewName() => $"lease/{Interlocked.Increment(ref opened)} ä";
 
     [Fact]
-    public async Task A_lease_that_nobody_holds_can_be_acquired()
+    public async Task A_free_lease_can_be_acquired()
     {
         var lease = Open(NewName(), "a");
         Assert.False(lease.CheckLease());
@@ -50,7 +50,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lease_that_another_holds_cannot()
+    public async Task A_lease_held_by_another_owner_cannot_be_acquired()
     {
         var name = NewName();
         Assert.True(await Open(name, "a").Acquire());
@@ -61,7 +61,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_released_lease_is_free_for_another()
+    public async Task A_released_lease_can_be_acquired_by_another_owner()
     {
         var name = NewName();
         var (a, b) = (Open(name, "a"), Open(name, "b", 1));
@@ -73,7 +73,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Acquiring_what_one_holds_already_changes_nothing()
+    public async Task Acquiring_a_held_lease_again_is_idempotent()
     {
         var name = NewName();
         var lease = Open(name, "a");
@@ -85,7 +85,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_same_owner_acquires_it_again_after_a_restart()
+    public async Task The_same_owner_reacquires_the_lease_after_a_restart()
     {
         var name = NewName();
         Assert.True(await Open(name, "a").Acquire());
@@ -97,7 +97,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Leases_of_different_names_have_nothing_to_do_with_each_other()
+    public async Task Leases_with_different_names_are_independent()
     {
         var (one, two) = (Open(NewName(), "a"), Open(NewName(), "b", 1));
         Assert.True(await one.Acquire());
@@ -107,7 +107,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Releasing_what_another_holds_does_not_take_it_away()
+    public async Task A_release_by_a_non_owner_has_no_effect()
     {
         var name = NewName();
         var (a, b) = (Open(name, "a"), Open(name, "b", 1));
@@ -118,7 +118,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_many_who_ask_at_once_one_gets_it()
+    public async Task Exactly_one_of_many_concurrent_owners_acquires_the_lease()
     {
         var name = NewName();
         var answers = await Task.WhenAll(Enumerable.Range(0, 10).Select(i => Task.Run(() => Open(name, "owner-" + i, i % 2).Acquire())));
@@ -126,7 +126,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lease_that_was_lost_says_so_once_and_can_be_acquired_anew()
+    public async Task A_lost_lease_calls_back_once_and_can_be_reacquired()
     {
         var name = NewName();
         var lease = Open(name, "a");
@@ -150,7 +150,7 @@ public abstract class LeaseContract : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_release_is_no_loss()
+    public async Task A_release_does_not_invoke_the_lost_callback()
     {
         var name = NewName();
         var lease = Open(name, "a");

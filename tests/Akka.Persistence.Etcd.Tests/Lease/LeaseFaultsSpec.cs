@@ -24,7 +24,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_owner_whose_etcd_was_killed_knows_before_another_can_have_the_lease()
+    public async Task A_disconnected_owner_detects_the_loss_before_another_acquires_the_lease()
     {
         // Avoid the leader, because a new leader resets the TTL of all leases.
         var used = (await cluster.FollowersAsync())[0];
@@ -45,7 +45,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_owner_keeps_its_lease_while_one_member_of_three_is_killed_or_stands_still(bool killed)
+    public async Task An_owner_keeps_its_lease_while_one_member_is_killed_or_frozen(bool killed)
     {
         var a = Open("a", cluster.Endpoints, Patiently);
         var b = Open("b", cluster.Endpoints, Patiently);
@@ -75,7 +75,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_who_compete_never_hold_it_at_once()
+    public async Task Competing_owners_never_hold_the_lease_at_once()
     {
         var owners = new[] { Open("a", cluster.Endpoints, Patiently), Open("b", cluster.Endpoints, Patiently) };
         var (holders, turns) = (0, 0);
@@ -94,7 +94,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_etcd_nothing_is_acquired_and_the_failure_says_what_to_do()
+    public async Task Acquire_fails_and_names_the_setting_when_etcd_is_unreachable()
     {
         var a = Open("a", ["http://127.0.0.1:1"], "lease-operation-timeout = 500ms");
         var failure = await Assert.ThrowsAsync<LeaseTimeoutException>(() => a.Acquire());

@@ -11,7 +11,7 @@ public sealed partial class ManualSpec
     private static readonly string Manual = File.ReadAllText(Path.Combine(Folder, "../../../src/Akka.Persistence.Etcd/README.md"));
 
     [Fact]
-    public void Its_snippets_compile()
+    public void The_README_code_snippets_compile()
     {
         var compiled = Words(File.ReadAllText(Path.Combine(Folder, "Snippets.cs")));
         var snippets = Blocks("csharp");
@@ -21,7 +21,7 @@ public sealed partial class ManualSpec
     }
 
     [Fact]
-    public async Task Its_configuration_is_taken()
+    public async Task The_README_configuration_examples_are_valid()
     {
         var blocks = Blocks("hocon");
         Assert.NotEmpty(blocks);

@@ -13,7 +13,7 @@ public sealed class PublicSurfaceSpec
     private static readonly string[] Present = [.. typeof(EtcdPersistence).Assembly.GetExportedTypes().SelectMany(LinesOf).Order(StringComparer.Ordinal)];
 
     [Fact]
-    public void Keeps_what_programs_use()
+    public void No_listed_public_API_is_removed()
     {
         var gone = Listed.Except(Present).ToList();
 
@@ -21,7 +21,7 @@ public sealed class PublicSurfaceSpec
     }
 
     [Fact]
-    public void Lists_everything_that_is_public()
+    public void All_public_API_is_listed()
     {
         var missing = Present.Except(Listed).ToList();
 

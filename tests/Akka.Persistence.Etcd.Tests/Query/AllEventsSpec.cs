@@ -22,7 +22,7 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 
     [Fact]
-    public async Task Come_in_the_order_in_which_they_were_persisted_and_each_offset_is_where_the_rest_begins()
+    public async Task Returns_events_in_write_order_and_resumes_from_an_offset()
     {
         var writers = new[] { await WrittenAsync("z"), await WrittenAsync("m"), await WrittenAsync("a") };
         for (var i = 0; i < 9; i++) await WriteAsync(writers[i % 3], $"{i}");
@@ -39,7 +39,7 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
     }
 
     [Fact]
-    public async Task Go_on_with_what_is_persisted_later_and_lose_nothing_by_a_delete()
+    public async Task Live_query_emits_later_events_and_loses_none_after_a_delete()
     {
         var (one, other) = (await WrittenAsync("one", "1", "2"), await WrittenAsync("other", "3"));
         var probe = Probe(All.AllEvents(Offset.NoOffset()));
@@ -57,7 +57,7 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
     }
 
     [Fact]
-    public async Task Finite_queries_end_with_their_last_element_and_not_when_one_more_is_asked_for()
+    public async Task Finite_queries_complete_after_the_last_element_without_further_demand()
     {
         await WrittenAsync("f", "1 #f", "2 #f");
 

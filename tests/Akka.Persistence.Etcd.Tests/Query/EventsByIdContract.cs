@@ -14,7 +14,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     private IEventsByPersistenceIdQuery Live => Journal<IEventsByPersistenceIdQuery>();
 
     [Fact]
-    public async Task Current_events_come_in_order_with_number_time_and_offset_and_then_end()
+    public async Task Current_query_returns_ordered_events_with_metadata_and_completes()
     {
         await WrittenAsync("a", Numbered("a", 40));
 
@@ -35,7 +35,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     [InlineData(0, 0, "")]
     [InlineData(6, long.MaxValue, "")]
     [InlineData(4, 3, "")]
-    public async Task Current_events_come_from_one_number_through_another(long from, long to, string expected)
+    public async Task Current_query_respects_inclusive_sequence_number_bounds(long from, long to, string expected)
     {
         await WrittenAsync("r", "1", "2", "3", "4", "5");
         var events = await AllAsync(Current.CurrentEventsByPersistenceId("r", from, to));
@@ -43,7 +43,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task An_id_that_nothing_was_persisted_under_has_no_current_events()
+    public async Task Current_query_is_empty_for_an_unknown_id()
     {
         await WrittenAsync("other", "x");
         Assert.Empty(await AllAsync(Current.CurrentEventsByPersistenceId("nobody", 0, long.MaxValue)));
@@ -51,7 +51,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Ids_that_begin_alike_or_look_like_paths_do_not_mix()
+    public async Task Ids_with_common_prefixes_or_slashes_are_isolated()
     {
         string[] ids = ["p", "p1", "p/1", "p-", "p/", "p%2F1", "ä", "p 1", "/p"];
         foreach (var id in ids) await WrittenAsync(id, "of " + id);
@@ -59,7 +59,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Deleted_events_are_not_among_the_current_ones()
+    public async Task Current_query_omits_deleted_events()
     {
         var writer = await WrittenAsync("d", "1", "2", "3");
         await DeleteAsync(writer, 2);
@@ -71,7 +71,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Current_events_that_are_persisted_after_the_start_are_not_seen()
+    public async Task Current_query_omits_events_persisted_after_it_started()
     {
         var writer = await WrittenAsync("n", "1", "2", "3");
         var probe = Probe(Current.CurrentEventsByPersistenceId("n", 0, long.MaxValue));
@@ -84,7 +84,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Events_persisted_at_once_are_each_read()
+    public async Task Returns_each_event_of_an_atomic_write()
     {
         var writer = await WrittenAsync("once", "0");
         await WriteAtOnceAsync(writer, Numbered("once", 50));
@@ -94,7 +94,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Event_adapters_make_of_one_stored_event_what_they_like()
+    public async Task An_event_adapter_can_split_one_stored_event()
     {
         Assert.SkipUnless(AdaptsEvents, "This journal gives out the stored event.");
         await WrittenAsync("ad", "a+b", "c");
@@ -103,7 +103,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_go_on_with_those_persisted_later()
+    public async Task Live_query_emits_events_persisted_later()
     {
         var writer = await WrittenAsync("l", "1", "2");
         var probe = Probe(Live.EventsByPersistenceId("l", 0, long.MaxValue));
@@ -119,7 +119,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_wait_for_an_id_that_does_not_exist_yet()
+    public async Task Live_query_waits_for_an_id_that_does_not_exist_yet()
     {
         var probe = Probe(Live.EventsByPersistenceId("later", 0, long.MaxValue));
         probe.Ask();
@@ -130,7 +130,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_end_at_the_number_asked_for()
+    public async Task Live_query_completes_at_the_upper_sequence_number()
     {
         var writer = await WrittenAsync("e", "1", "2");
         var probe = Probe(Live.EventsByPersistenceId("e", 2, 4));
@@ -141,7 +141,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_wait_for_whoever_reads_slowly()
+    public async Task Live_query_loses_no_events_with_a_slow_consumer()
     {
         var writer = await WrittenAsync("s", "0");
         var probe = Probe(Live.EventsByPersistenceId("s", 0, long.MaxValue));
@@ -154,7 +154,7 @@ public abstract class EventsByIdContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_are_whole_when_some_are_persisted_while_earlier_ones_are_read()
+    public async Task Live_query_includes_events_persisted_while_it_catches_up()
     {
         var writer = await WrittenAsync("w", Numbered("w", 6));
         var probe = Probe(Live.EventsByPersistenceId("w", 0, long.MaxValue));

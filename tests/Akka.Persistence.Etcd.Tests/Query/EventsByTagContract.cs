@@ -14,7 +14,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     protected virtual bool ReadsFromEnd => false;
 
     [Fact]
-    public async Task Current_events_with_the_tag_come_with_all_there_is_to_know_and_then_end()
+    public async Task Current_query_returns_tagged_events_with_metadata_and_completes()
     {
         var a = await WrittenAsync("a", "plain", "apple #green #fruit");
         await WrittenAsync("b", "car #black");
@@ -30,7 +30,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Current_events_come_in_the_order_in_which_they_were_persisted_whatever_their_id()
+    public async Task Current_query_returns_events_in_write_order_across_ids()
     {
         var writers = new[] { await WrittenAsync("z"), await WrittenAsync("m"), await WrittenAsync("a") };
         for (var i = 0; i < 30; i++) await WriteAsync(writers[i % 3], $"{i} #t");
@@ -42,7 +42,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Events_persisted_at_once_keep_their_order_and_have_offsets_of_their_own()
+    public async Task Events_of_an_atomic_write_are_ordered_with_distinct_offsets()
     {
         var writer = await WrittenAsync("once");
         await WriteAtOnceAsync(writer, Enumerable.Range(0, 20).Select(i => i % 2 == 0 ? $"{i} #even" : $"{i}"));
@@ -52,7 +52,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Each_offset_is_where_the_rest_begins()
+    public async Task Current_query_resumes_after_any_offset()
     {
         var writer = await WrittenAsync("o", [.. Enumerable.Range(0, 5).Select(i => $"{i} #o")]);
         await WriteAtOnceAsync(writer, Enumerable.Range(5, 5).Select(i => $"{i} #o"));
@@ -66,7 +66,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Deleted_events_have_lost_their_tag()
+    public async Task Current_query_omits_deleted_events()
     {
         var writer = await WrittenAsync("d", "1 #t", "2 #t", "3 #t");
         await DeleteAsync(writer, 2);
@@ -74,7 +74,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Current_events_that_are_persisted_after_the_start_are_not_seen()
+    public async Task Current_query_omits_events_persisted_after_it_started()
     {
         var writer = await WrittenAsync("n", "1 #t", "2 #t", "3 #t");
         var probe = Probe(Current.CurrentEventsByTag("t", Offset.NoOffset()));
@@ -85,7 +85,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_go_on_with_those_persisted_later()
+    public async Task Live_query_emits_events_persisted_later()
     {
         var a = await WrittenAsync("a", "1 #t");
         var probe = Probe(Live.EventsByTag("t", Offset.NoOffset()));
@@ -102,7 +102,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_go_on_from_an_offset()
+    public async Task Live_query_resumes_from_an_offset()
     {
         var writer = await WrittenAsync("a", "1 #t", "2 #t", "3 #t");
         var first = Probe(Live.EventsByTag("t", Offset.NoOffset()));
@@ -117,7 +117,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_events_wait_for_whoever_reads_slowly()
+    public async Task Live_query_loses_no_events_with_a_slow_consumer()
     {
         var writer = await WrittenAsync("s", "0 #t");
         var probe = Probe(Live.EventsByTag("t", Offset.NoOffset()));
@@ -128,7 +128,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task The_last_few_events_can_be_asked_for()
+    public async Task An_offset_from_the_end_returns_the_last_events()
     {
         Assert.SkipUnless(ReadsFromEnd, "This journal does not count from the end.");
         var writer = await WrittenAsync("f", [.. Enumerable.Range(1, 10).Select(i => $"{i} #t")]);

@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 public sealed class KeyWatchSpec(SharedEtcd etcd)
 {
     [Fact]
-    public async Task Goes_to_another_member_when_its_connection_breaks_while_it_asks()
+    public async Task Fails_over_when_the_connection_breaks_during_the_watch_request()
     {
         using var breaking = new BreakingServer();
         using var connection = new EtcdConnection(Settings.For([breaking.Endpoint, etcd.Endpoint]), TimeProvider.System);

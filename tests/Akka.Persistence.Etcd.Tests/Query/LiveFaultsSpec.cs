@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 public sealed class LiveFaultsSpec
 {
     [Fact]
-    public async Task Streams_go_on_after_a_compaction_that_they_slept_through()
+    public async Task Streams_resume_after_a_compaction_while_they_were_disconnected()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var reading = new Reading([cluster.Members[0].Endpoint]);
@@ -30,7 +30,7 @@ public sealed class LiveFaultsSpec
     }
 
     [Fact]
-    public async Task Streams_go_on_when_their_only_server_was_killed_and_comes_back()
+    public async Task Streams_resume_after_all_members_are_killed_and_restarted()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var reading = new Reading(cluster.Endpoints);
@@ -46,7 +46,7 @@ public sealed class LiveFaultsSpec
     }
 
     [Fact]
-    public async Task Streams_go_on_at_another_member_when_theirs_stands_still()
+    public async Task Streams_fail_over_when_their_member_is_frozen()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdOptions { Arguments = ["--grpc-keepalive-min-time=500ms"] });
         await using var reading = new Reading(cluster.Endpoints, "keep-alive-interval = 1s, keep-alive-timeout = 1s, attempt-timeout = 1s");
@@ -68,7 +68,7 @@ public sealed class LiveFaultsSpec
     }
 
     [Fact]
-    public async Task Streams_go_on_after_their_token_has_become_invalid()
+    public async Task Streams_resume_after_their_token_becomes_invalid()
     {
         await using var cluster = await EtcdCluster.StartAsync();
         using (var probe = new Probe(cluster.Endpoints[0]))
@@ -93,7 +93,7 @@ public sealed class LiveFaultsSpec
     }
 
     [Fact]
-    public async Task A_stream_that_is_read_slowly_keeps_up_with_constant_compaction()
+    public async Task A_slow_consumer_loses_no_events_under_constant_compaction()
     {
         await using var server = await EtcdServer.StartAsync();
         await using var reading = new Reading([server.Endpoint]);
@@ -114,7 +114,7 @@ public sealed class LiveFaultsSpec
     }
 
     [Fact]
-    public async Task Events_of_a_write_too_large_for_one_transaction_are_read_one_by_one()
+    public async Task Streams_emit_each_event_of_a_multi_transaction_write()
     {
         await using var server = await EtcdServer.StartAsync();
         await using var reading = new Reading([server.Endpoint]);

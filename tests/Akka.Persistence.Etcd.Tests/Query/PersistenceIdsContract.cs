@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 public abstract class PersistenceIdsContract : ReadJournalContract
 {
     [Fact]
-    public async Task Current_ids_come_each_once_and_then_end()
+    public async Task Current_query_returns_each_id_once_and_completes()
     {
         string[] ids = ["a", "b/c", "a%", "ä ö"];
         foreach (var id in ids) await WrittenAsync(id, "1", "2", "3");
@@ -16,11 +16,11 @@ public abstract class PersistenceIdsContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task There_are_no_current_ids_in_an_empty_store() =>
+    public async Task Current_query_is_empty_for_an_empty_store() =>
         Assert.Empty(await AllAsync(Journal<ICurrentPersistenceIdsQuery>().CurrentPersistenceIds()));
 
     [Fact]
-    public async Task Current_ids_that_come_after_the_start_are_not_seen()
+    public async Task Current_query_omits_ids_created_after_it_started()
     {
         foreach (var id in "abc") await WrittenAsync(id.ToString(), "1");
         var probe = Probe(Journal<ICurrentPersistenceIdsQuery>().CurrentPersistenceIds());
@@ -34,7 +34,7 @@ public abstract class PersistenceIdsContract : ReadJournalContract
     }
 
     [Fact]
-    public async Task Live_ids_go_on_with_new_ones_each_once()
+    public async Task Live_query_emits_each_new_id_once()
     {
         var first = await WrittenAsync("one", "1");
         var probe = Probe(Journal<IPersistenceIdsQuery>().PersistenceIds());
