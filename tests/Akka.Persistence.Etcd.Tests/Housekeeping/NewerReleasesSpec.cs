@@ -76,9 +76,12 @@ public sealed class NewerReleasesSpec
     {
         var (revision, compacted) = (5L, 0L);
         await using var member = await FakeMember.StartAsync(call =>
-            call.Method == "Compact" ? Denied
-            : RangeRequest.Parser.ParseFrom(call.Request).Revision is > 0 and var old && old <= compacted ? Compacted
-            : Serve(call, revision));
+        {
+            if (call.Method == "Compact") return Denied;
+            var requested = RangeRequest.Parser.ParseFrom(call.Request).Revision;
+            if (requested > 0 && requested <= compacted) return Compacted;
+            return Serve(call, revision);
+        });
         using var connection = new EtcdConnection(Settings.For([member.Endpoint]), TimeProvider.System);
         var compactor = new Compactor(connection, new EtcdKeys("test/"), NoLogger.Instance);
         await compactor.CompactAsync(Cancel);
