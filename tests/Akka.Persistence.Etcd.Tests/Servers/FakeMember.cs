@@ -12,12 +12,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>A call as the member sees it.</summary>
-/// <param name="Method">Its name alone, such as Range.</param>
-/// <param name="Token">What it was made with; empty: no user.</param>
+/// <summary>A gRPC call received by the fake member.</summary>
+/// <param name="Method">The method name without the service, such as Range.</param>
+/// <param name="Token">The authentication token. Empty for an anonymous call.</param>
 internal sealed record FakeCall(string Method, string Token, byte[] Request);
 
-/// <summary>An etcd member on loopback that answers each call as the test says: so do releases and states of etcd that cannot be had here.</summary>
+/// <summary>A scripted etcd member on loopback. It simulates etcd releases and states that are not available in tests.</summary>
 internal sealed class FakeMember : IAsyncDisposable
 {
     private const int FrameHeader = 5;
@@ -31,7 +31,7 @@ internal sealed class FakeMember : IAsyncDisposable
 
     public string Endpoint => server.Urls.Single();
 
-    /// <param name="answer">The answer to a call, or the <see cref="Status"/> it fails with; null: none ever comes.</param>
+    /// <param name="answer">Returns a call's response, the <see cref="Status"/> to fail with, or null to never respond.</param>
     public static async Task<FakeMember> StartAsync(Func<FakeCall, object?> answer)
     {
         var builder = WebApplication.CreateSlimBuilder();

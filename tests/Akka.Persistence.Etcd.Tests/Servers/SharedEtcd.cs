@@ -7,7 +7,7 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>The etcd server of a whole test run. Each test that does not harm it takes a key prefix of its own.</summary>
+/// <summary>One etcd server for the whole test run. Tests that inject no faults share it, each with its own key prefix.</summary>
 public sealed class SharedEtcd : IAsyncLifetime
 {
     private EtcdServer? server;
@@ -17,10 +17,10 @@ public sealed class SharedEtcd : IAsyncLifetime
 
     public string NewPrefix() => $"test{Interlocked.Increment(ref prefixes)}/";
 
-    /// <summary>Journal and snapshot store on this server, under the prefix.</summary>
+    /// <summary>Configures the journal and snapshot store on this server, under the prefix.</summary>
     public Config Plugins(string prefix, string more = "") => EtcdPlugins.Config([Endpoint], prefix, more);
 
-    /// <summary>The same under a prefix of its own, with the defaults of the library.</summary>
+    /// <summary>Configures the plugins under a new prefix, with the library's defaults.</summary>
     public Config Fresh(string more = "") => Plugins(NewPrefix(), more).WithFallback(EtcdPersistence.DefaultConfiguration);
 
     public async ValueTask InitializeAsync() => server = await EtcdServer.StartAsync();

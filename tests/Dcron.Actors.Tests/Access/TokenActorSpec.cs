@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Access;
 
-/// <summary>The keeper of tokens, with a scheduler and an api node that the test plays.</summary>
+/// <summary>The token actor, with probes for the scheduler and an API node.</summary>
 public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "tokens", output)
 {
     private static readonly TokenCommand Adopt = new TokenCommand.Adopt("t1", "hash");
@@ -99,6 +99,6 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
         return await Api.ExpectMsgAsync<TokensUpdate>();
     }
 
-    // By then it has done all that it was told before.
+    // The reply proves that the actor has processed all earlier messages.
     private static Task<TokenAnswer> ListedAsync(IActorRef keeper) => keeper.Ask<TokenAnswer>(new TokenCommand.List(Caller.Anybody), TimeSpan.FromSeconds(60));
 }

@@ -8,7 +8,7 @@ using Dcron.Actors.Tests.Wire;
 
 namespace Dcron.Actors.Tests.AkkaInternals;
 
-/// <summary>The small uses of Akka's internal types. These tests fail when a new version of Akka changes them.</summary>
+/// <summary>Covers the minor uses of Akka's internal types, so that an Akka upgrade that changes them fails here.</summary>
 public sealed class InternalApiSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("remote"), "internals", output)
 {
     [Fact]

@@ -5,7 +5,7 @@ using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Tests.AkkaInternals;
 
-/// <summary>What Akka.Cluster keeps to itself, made here as it makes it.</summary>
+/// <summary>Builds Akka.Cluster's internal reachability event by reflection.</summary>
 public sealed class ReachabilitySpec
 {
     private static readonly UniqueAddress A = new(new Address("akka.tcp", "dcron", "a", 1), 1);

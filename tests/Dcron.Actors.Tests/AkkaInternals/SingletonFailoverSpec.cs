@@ -10,7 +10,7 @@ using Dcron.Actors.Tests.Wire;
 
 namespace Dcron.Actors.Tests.AkkaInternals;
 
-/// <summary>This spec's own system is the younger of two scheduler nodes, beside an executor.</summary>
+/// <summary>The spec's own actor system is the younger of two scheduler nodes. A third node is an executor.</summary>
 public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Settings("scheduler"), "succession", output)
 {
     private readonly ActorSystem oldest = ActorSystem.Create("succession", Settings("scheduler"));
@@ -27,7 +27,7 @@ public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Se
         Sys.ActorOf(Props.Create(() => new SingletonFailover("/user/scheduler", "/user/proxy"))).Tell(new MembershipMode(true));
         foreach (var system in new[] { oldest, Sys, executor }) await Cluster.Get(system).JoinAsync(first, patience.Token);
         await AwaitAssertAsync(() => Assert.Equal(3, cluster.State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
-        // The manager hears of members by a child, which it makes once its own node is up.
+        // The singleton manager tracks members through a child, which it creates once its own node is up.
         await AwaitAssertAsync(() => Sys.ActorSelection("/user/scheduler/*").ResolveOne(TimeSpan.FromSeconds(1), patience.Token), Patience);
         await Task.WhenAll(oldest.Terminate(), executor.Terminate());
 

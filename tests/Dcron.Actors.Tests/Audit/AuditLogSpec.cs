@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Audit;
 
-/// <summary>An api node's log, by way of two scheduler nodes of which the first has lost its store.</summary>
+/// <summary>An API node's audit log, written through two scheduler nodes. The first one's store is down.</summary>
 public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 {
     private static readonly AuditEntry Asked = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.pause", "job/backup");

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Channels;
 
-/// <summary>The actor of managed channels with two nodes that the test plays, and a node's copy.</summary>
+/// <summary>The managed channel actor, with probes for two nodes, and a node's local copy of the channels.</summary>
 public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "channels", output), IFormatMark
 {
     private static readonly ChannelKey Key = ChannelKey.Create();
@@ -133,7 +133,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
         Directory.Delete(folder, recursive: true);
     }
 
-    // By then it has handled all earlier messages.
+    // The reply proves that the actor has processed all earlier messages.
     private static Task<BackupPage> BackupAsync(IActorRef actor) => actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
 
     private ChannelCopy Copy() => new(new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance), clock);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Client;
 
-/// <summary>The client's way through node and history, with a probe in place of the node.</summary>
+/// <summary>Reading an attempt's output from its node or from the history, with a probe for the node.</summary>
 public sealed class AttemptOutputSpec : TestKit, IPeers
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

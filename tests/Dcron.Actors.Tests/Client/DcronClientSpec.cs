@@ -19,7 +19,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Client;
 
-/// <summary>The client, with probes in place of all that answers it.</summary>
+/// <summary>The client, with probes for all the actors that it queries.</summary>
 public sealed class DcronClientSpec : TestKit
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -118,7 +118,7 @@ public sealed class DcronClientSpec : TestKit
     {
         var listing = Client().ListExecutionsAsync(Name, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<ListExecutions>();
-        // Of an execution on several nodes some attempts have ended while others run.
+        // In a multi-node execution, some attempts have finished while others still run.
         history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon.AddMinutes(1)), Recorded(Noon)], null)));
         await scheduler.ExpectMsgAsync<FindJob>();
         scheduler.Reply(new JobFound(View() with { Open = [Open(Noon.AddMinutes(1))] }));
@@ -172,7 +172,7 @@ public sealed class DcronClientSpec : TestKit
         Assert.Null(Assert.Single((await finding).Items).Outcome);
     }
 
-    // The retry came long after the first attempt, and its record is on its way.
+    // The retry ran long after the first attempt, and its record has not arrived yet.
     [Fact]
     public async Task Asks_the_scheduler_whenever_a_part_may_be_missing()
     {
@@ -219,7 +219,7 @@ public sealed class DcronClientSpec : TestKit
         Assert.Equal("last", page.Next);
     }
 
-    // The scheduler knows of the end, the history not yet: to say that there never was one would be wrong.
+    // The scheduler has the result before the history does, so "not found" would be wrong.
     [Fact]
     public async Task Waits_for_the_record_of_an_execution_that_has_just_ended()
     {
@@ -325,7 +325,7 @@ public sealed class DcronClientSpec : TestKit
         await elsewhere.ExpectMsgAsync<AskNodes>();
     }
 
-    // At once, in the thread of whoever asks: the client waits for some of them for a short time only.
+    // Replies immediately on the sender's thread, because some of the client's timeouts are short.
     private static void Answer(TestProbe probe, object answer) => probe.SetAutoPilot(new DelegateAutoPilot((asker, _) =>
     {
         asker.Tell(answer, probe.Ref);

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Client;
 
-/// <summary>What "why" says about a job whose attempts are late on a full node.</summary>
+/// <summary>The "why" explanation for a job whose attempts wait on a node with no free slots.</summary>
 public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loggers = []", "why", output)
 {
     private const string Full = "waiting for a free slot on n1, 200 of 200 in use";

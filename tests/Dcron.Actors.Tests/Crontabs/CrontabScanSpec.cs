@@ -35,7 +35,7 @@ public sealed class CrontabScanSpec
 
     private static Task UntilAsync(Func<bool> holds) => Until.TrueAsync("the problem changes", holds);
 
-    /// <summary>Each scan waits until the test says whether it fails.</summary>
+    /// <summary>Each scan blocks until the test decides whether it fails.</summary>
     private sealed class GatedWatcher : ICrontabWatcher
     {
         public TaskCompletionSource Began { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,7 +10,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Crontabs;
 
-/// <summary>Every due time of a plain line between two processes of its node runs once, or has a skip that says why not.</summary>
+/// <summary>Across a node restart, every due time of a per-node line either runs once or is skipped with a reason.</summary>
 public sealed class LocalDowntimeSpec : IDisposable
 {
     private static readonly Line Tick = new("tick", "*/10 * * * * *");

@@ -122,7 +122,7 @@ public sealed class LocalStoreSpec : IDisposable
 
         Assert.StartsWith($"Cannot write {store.StateFile}. Lines still run", failed.Problem);
         Assert.Equal([1], Numbers(failed.Head!));
-        // Release 0.3.0 would trust it.
+        // Release 0.3.0 would treat the stale file as current.
         Assert.False(File.Exists(store.StateFile));
     }
 

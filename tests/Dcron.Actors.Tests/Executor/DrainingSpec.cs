@@ -14,12 +14,12 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>The part of a node's shutdown that waits for its executor, which is a probe here.</summary>
+/// <summary>The shutdown phase that waits for the executor, with a probe for the executor.</summary>
 public sealed class DrainingSpec : TestKit
 {
     private static readonly DcronSettings Settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
 
-    // What ends with a test does not drain once more.
+    // Prevents another drain when the test terminates the actor system.
     private const string More = "akka.loggers = []\nakka.coordinated-shutdown.run-by-actor-system-terminate = off";
 
     private readonly FakeTimeProvider clock = new();
@@ -154,7 +154,7 @@ public sealed class DrainingSpec : TestKit
 
     private Task EndAsync(CoordinatedShutdown.Reason reason) => CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Patience, TimeProvider.System);
 
-    // Whoever waits may not have begun to when time passes, so it passes in steps until it has.
+    // Advances in steps, because the code under test may not have started its timer yet.
     private async Task<TimeSpan> AdvanceUntilAsync(Func<bool> isSo)
     {
         var start = clock.GetUtcNow();

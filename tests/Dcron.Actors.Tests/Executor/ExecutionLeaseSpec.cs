@@ -18,7 +18,7 @@ public sealed class ExecutionLeaseSpec
     {
         { "a", "", false },
         { "a", "a", true },
-        { "ab", "a", true }, // half of them with the lowest address lives on
+        { "ab", "a", true }, // exactly half suffices with the lowest address
         { "ab", "b", false },
         { "ab", "ab", true },
         { "abc", "a", false },
@@ -26,7 +26,7 @@ public sealed class ExecutionLeaseSpec
         { "abcd", "cd", false },
         { "abcd", "ad", true },
         { "abcd", "bcd", true },
-        { "abc", "ad", false }, // one that is no scheduler here has no say
+        { "abc", "ad", false }, // a non-scheduler's confirmation does not count
         { "", "a", false },
     };
 
@@ -59,7 +59,7 @@ public sealed class ExecutionLeaseSpec
         Assert.False(lease.IsValid);
     }
 
-    // Stopped for 25 s and thrown out meanwhile: its own scheduler part knows nothing of that yet, and the others do not answer.
+    // The node was frozen for 25 s and downed meanwhile. Its own scheduler does not know that yet, and the others do not respond.
     [Fact]
     public void Is_not_granted_by_the_scheduler_on_board_alone()
     {
@@ -108,15 +108,15 @@ public sealed class ExecutionLeaseSpec
         Assert.False(lease.IsMissing);
     }
 
-    // Each says nothing (-), that it has not taken the node out (s), that it has (o), or what it has read in the store, so many tenths of a second ago.
+    // One character per scheduler: no reply (-), has not downed the node (s), has downed it (o), or a digit for a confirmation from the membership table, read that many tenths of a second ago.
     [Theory]
-    [InlineData("abc", "1--", true)] // one that has just read it is enough
-    [InlineData("abc", "ss-", false)] // the third may have taken it out
+    [InlineData("abc", "1--", true)] // one recent read of the table suffices
+    [InlineData("abc", "ss-", false)] // the third may have downed the node
     [InlineData("abc", "sss", true)]
     [InlineData("abc", "sso", false)]
-    [InlineData("abc", "oo1", true)] // their list is an older one
+    [InlineData("abc", "oo1", true)] // the first two have an older table
     [InlineData("abc", "9s-", true)]
-    [InlineData("ab", "s-", false)] // half of them is not enough where there is a list
+    [InlineData("ab", "s-", false)] // half is not enough with a membership table
     public void Takes_one_that_has_read_the_list_or_the_word_of_all(string schedulers, string words, bool valid)
     {
         var stamp = lease.Ask(Those(schedulers));

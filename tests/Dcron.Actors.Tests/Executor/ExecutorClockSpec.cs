@@ -4,7 +4,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>Time in which nobody could act: the clock is put forward or back, or the machine sleeps.</summary>
+/// <summary>Time jumps: the clock is set forward or back, or the machine is suspended.</summary>
 public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
         Assert.StartsWith("misfire: its time passed unseen on node n1, which slept from 2026-11-24T12:00:00Z to", skipped.Result.Reason, StringComparison.Ordinal);
     }
 
-    // Waiting for a warrant, or for room, is no sleep.
+    // Waiting for a lease or a free slot does not count as a time jump.
     [Fact]
     public async Task Starts_what_waited_for_its_warrant_however_late()
     {
