@@ -24,7 +24,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     private TestProbe Scheduler => field ??= CreateTestProbe("scheduler");
 
     [Fact]
-    public async Task Tells_nothing_before_it_is_durable_and_names_who_does_not_confirm()
+    public async Task Publishes_only_durable_changes_and_names_nodes_that_do_not_confirm()
     {
         var keeper = Start(term: 1);
         await ConfirmedAsync(keeper, Adopt);
@@ -43,7 +43,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     }
 
     [Fact]
-    public async Task Passes_on_no_command_of_a_revoked_token()
+    public async Task Rejects_commands_from_a_revoked_token()
     {
         var keeper = Start(term: 1);
         var asked = new OnBehalf((await ConfirmedAsync(keeper, Adopt)).Caller, new JobCommand.Resume(JobId.Of("backup")));
@@ -57,7 +57,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     }
 
     [Fact]
-    public async Task The_next_keepers_know_revocations_and_uses_by_the_hour_and_outrank_it()
+    public async Task Later_terms_recover_revocations_and_hourly_usage_and_supersede_old_updates()
     {
         var (keeper, first) = (Start(term: 1), clock.GetUtcNow());
         await ConfirmedAsync(keeper, Adopt);

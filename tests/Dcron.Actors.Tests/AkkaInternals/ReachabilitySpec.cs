@@ -13,7 +13,7 @@ public sealed class ReachabilitySpec
     private static readonly UniqueAddress C = new(new Address("akka.tcp", "dcron", "c", 1), 3);
 
     [Fact]
-    public void Reads_who_does_not_hear_whom_from_the_event_of_this_version_of_Akka()
+    public void Reads_unreachable_pairs_from_Akkas_internal_event()
     {
         var graph = typeof(Cluster).Assembly.GetType("Akka.Cluster.Reachability", throwOnError: true)!;
         var none = graph.GetField("Empty", BindingFlags.Static | BindingFlags.Public)!.GetValue(null);

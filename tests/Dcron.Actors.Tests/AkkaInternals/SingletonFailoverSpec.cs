@@ -17,7 +17,7 @@ public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Se
     private readonly ActorSystem executor = ActorSystem.Create("succession", Settings("executor"));
 
     [Fact]
-    public async Task Hands_the_scheduler_on_while_a_silent_executor_keeps_gossip_from_removing_its_node()
+    public async Task Fails_over_while_an_unreachable_executor_blocks_removal_of_the_downed_node()
     {
         using var patience = new CancellationTokenSource(Patience);
         var (first, cluster) = (Cluster.Get(oldest).SelfAddress, Cluster.Get(Sys));

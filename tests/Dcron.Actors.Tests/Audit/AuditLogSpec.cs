@@ -26,7 +26,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Has_the_request_before_the_change_and_its_outcome_before_the_answer()
+    public async Task Records_the_request_before_the_change_and_the_outcome_before_responding()
     {
         await RecordAsync(() => Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome));
 
@@ -35,7 +35,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Changes_nothing_that_it_cannot_record()
+    public async Task Rejects_a_change_that_it_cannot_record()
     {
         store.IsDown = true;
 
@@ -45,7 +45,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Adds_the_outcome_when_the_store_is_back()
+    public async Task Records_the_outcome_once_the_store_recovers()
     {
         await RecordAsync(() => store.IsDown = true);
         Assert.Equal(AuditOutcome.Unknown, store.All[0].Outcome);
@@ -57,21 +57,21 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Logs_what_it_owes_when_it_stops()
+    public async Task Logs_unwritten_entries_on_shutdown()
     {
         await RecordAsync(() => store.IsDown = true);
         await EventFilter.Warning(contains: "\"outcome\":\"Done\"").ExpectOneAsync(Patience, () => audit.CloseAsync(Patience), Cancel);
     }
 
     [Fact]
-    public async Task Claims_no_outcome_where_no_answer_came()
+    public async Task Leaves_the_outcome_unknown_if_the_scheduler_does_not_respond()
     {
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => RecordAsync(() => throw new SchedulerUnavailableException("no answer")));
         Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome);
     }
 
     [Fact]
-    public async Task Counts_a_flood_of_strangers_and_still_names_who_is_known()
+    public async Task Aggregates_a_flood_of_anonymous_denials_but_keeps_authenticated_callers()
     {
         for (var i = 0; i < 1000; i++)
             audit.Note(new AuditEntry(new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"), "request", "a\0\n").Ended(AuditOutcome.Denied, ""));
@@ -83,7 +83,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
-    public async Task Pages_through_what_a_query_matches()
+    public async Task Pages_through_the_entries_that_match_a_query()
     {
         var start = clock.GetUtcNow();
         for (var second = 0; second < 3; second++, clock.Advance(TimeSpan.FromSeconds(1)))

@@ -11,7 +11,7 @@ public sealed class BackupFileReaderSpec
     [InlineData("", 'x', "is not a Dcron backup")]
     [InlineData("""{"dcronBackup": 1,""", ' ', "is not page data")]
     [InlineData("{\"dcronBackup\": 1, \"pages\": [\"", 'A', "is not page data")]
-    public void Refuses_endless_input_after_a_bounded_part_of_it(string beginning, char filler, string cause) =>
+    public void Rejects_endless_input_after_a_bounded_read(string beginning, char filler, string cause) =>
         Assert.Contains(cause, Refusal(new BackupFileReader(long.MaxValue), beginning, new string(filler, 1 << 20)), StringComparison.Ordinal);
 
     [Theory]

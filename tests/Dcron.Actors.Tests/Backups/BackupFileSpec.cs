@@ -13,7 +13,7 @@ public sealed class BackupFileSpec
     private static readonly BackupFile Whole = BackupFile.Of(DateTimeOffset.UnixEpoch, new BackupContents().With(Page), [BackupFile.Compress(Page)]);
 
     [Fact]
-    public void Comes_back_whole_also_from_an_editor()
+    public void Round_trips_after_an_editor_adds_a_BOM_and_CRLF()
     {
         var edited = "\uFEFF" + JsonNode.Parse(Bytes(Whole))!.ToString().ReplaceLineEndings("\r\n") + "\r\n";
 
@@ -21,7 +21,7 @@ public sealed class BackupFileSpec
     }
 
     [Fact]
-    public void Is_known_to_be_cut_off_wherever_it_ends()
+    public void Detects_truncation_at_any_length()
     {
         var bytes = Bytes(Whole);
 
@@ -29,7 +29,7 @@ public sealed class BackupFileSpec
     }
 
     [Fact]
-    public void Is_refused_with_a_byte_of_a_page_changed_or_a_page_missing()
+    public void Rejects_a_corrupt_or_missing_page()
     {
         for (var fromEnd = 10; fromEnd < 500; fromEnd += 7)
         {
@@ -47,7 +47,7 @@ public sealed class BackupFileSpec
     [InlineData("""{"dcronBackup": 2, "release": "0.0.1", "other": 1}""", "newer Dcron")]
     [InlineData("""{"dcronBackup": 1, "release": "99.0.0"}""", "newer Dcron (99.0.0)")]
     [InlineData("""{"dcronBackup": 1, "release": null}""", "is damaged")]
-    public void Says_what_else_is_wrong(string text, string cause) => Assert.Contains(cause, Refusal(Encoding.UTF8.GetBytes(text)));
+    public void Explains_why_an_empty_foreign_newer_or_damaged_file_is_rejected(string text, string cause) => Assert.Contains(cause, Refusal(Encoding.UTF8.GetBytes(text)));
 
     private static byte[] Bytes(BackupFile file) => JsonSerializer.SerializeToUtf8Bytes(file, BackupFile.Json);
 

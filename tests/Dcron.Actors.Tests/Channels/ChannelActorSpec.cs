@@ -29,7 +29,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     private TestProbe Other => field ??= CreateTestProbe("other");
 
     [Fact]
-    public async Task Answers_once_the_change_is_stored_and_names_the_nodes_that_did_not_confirm()
+    public async Task Replies_after_storing_the_change_and_names_unconfirmed_nodes()
     {
         var actor = Start(term: 1);
         await Own.ExpectMsgAsync<ChannelsUpdate>();
@@ -61,7 +61,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     }
 
     [Fact]
-    public async Task With_a_node_of_the_second_release_it_stores_and_sends_nothing_that_the_node_cannot_read()
+    public async Task Stores_and_sends_nothing_that_a_format_2_node_cannot_read()
     {
         var actor = Start(term: 1, otherIsCurrent: false);
 
@@ -74,7 +74,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     }
 
     [Fact]
-    public async Task Alerts_start_only_with_the_channels_of_their_own_term_and_miss_no_message()
+    public async Task Alerts_buffer_messages_until_the_channels_of_their_term_arrive()
     {
         var (copy, seen) = (Copy(), TestActor);
         copy.Take(new ChannelsUpdate(0, Term: 1, 1, [], []));
@@ -90,7 +90,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     }
 
     [Fact]
-    public void A_restarted_node_has_the_channels_and_keys_before_it_hears_a_scheduler()
+    public void A_restarted_node_loads_channels_and_keys_without_a_scheduler()
     {
         Copy().Take(new ChannelsUpdate(0, 1, 1, [Ops], [Key]));
 
@@ -111,7 +111,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     }
 
     [Fact]
-    public void An_update_of_an_earlier_term_counts_only_if_no_later_one_follows()
+    public void Accepts_an_earlier_terms_update_only_after_the_later_term_goes_silent()
     {
         var (copy, earlier) = (Copy(), new ChannelsUpdate(0, Term: 1, 3, [], []));
         copy.Take(new ChannelsUpdate(0, Term: 2, 5, [Ops], []));

@@ -23,7 +23,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     public AttemptOutputSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "output", output) => service = CreateTestProbe();
 
     [Fact]
-    public async Task Asks_for_the_next_part_only_when_the_last_is_taken()
+    public async Task Requests_the_next_part_only_after_the_previous_one_is_consumed()
     {
         await using var parts = Read(follow: true);
 
@@ -44,7 +44,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     }
 
     [Fact]
-    public async Task Does_not_follow_when_asked_for_what_there_is_now()
+    public async Task Without_follow_stops_at_the_initial_output_length()
     {
         await using var parts = Read(follow: false);
 
@@ -60,7 +60,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     }
 
     [Fact]
-    public async Task Takes_from_the_history_what_is_over()
+    public async Task Reads_a_finished_attempts_output_from_the_history()
     {
         known = View(AttemptState.Ended, Outcome.Succeeded, "hello");
         await using var parts = Read(follow: true, offset: 2);
@@ -96,7 +96,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     }
 
     [Fact]
-    public async Task Ends_where_nothing_is_known_of_the_attempt()
+    public async Task Completes_without_output_for_an_unknown_attempt()
     {
         await using var parts = Read(follow: true);
 

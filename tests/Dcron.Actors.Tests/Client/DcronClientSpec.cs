@@ -54,7 +54,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Hands_a_command_to_the_scheduler_and_gives_back_its_reply()
+    public async Task Sends_a_command_to_the_scheduler_and_returns_its_reply()
     {
         var sending = Client().SendAsync(new JobCommand.Resume(Name), CancellationToken.None);
 
@@ -65,7 +65,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_that_no_scheduler_answered_and_that_repeating_is_safe()
+    public async Task Reports_a_scheduler_timeout_as_safe_to_retry()
     {
         var error = await Assert.ThrowsAsync<SchedulerUnavailableException>(
             () => Client(TimeSpan.FromMilliseconds(50)).SendAsync(new JobCommand.Resume(Name), CancellationToken.None));
@@ -75,7 +75,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Gives_the_last_name_of_a_page_to_go_on_from()
+    public async Task Returns_the_last_job_name_as_the_next_page_cursor()
     {
         var listing = Client().ListJobsAsync(null, 1, CancellationToken.None);
         await scheduler.ExpectMsgAsync(new ListJobs(null, 1));
@@ -85,7 +85,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Turns_to_the_next_history_when_one_fails_or_does_not_answer()
+    public async Task Falls_back_to_the_next_history_when_one_does_not_respond()
     {
         Answer(scheduler, new JobFound(null));
         Answer(history2, new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon)], null)));
@@ -97,7 +97,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_why_the_history_did_not_answer()
+    public async Task Reports_the_cause_when_every_history_fails()
     {
         Answer(elsewhere, NoNodes);
         var finding = Client().AccountAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
@@ -114,7 +114,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Lists_open_executions_before_those_that_ended_and_none_twice()
+    public async Task Lists_open_executions_before_finished_ones_without_duplicates()
     {
         var listing = Client().ListExecutionsAsync(Name, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<ListExecutions>();
@@ -127,7 +127,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Reads_all_pages_of_a_summary_from_a_history_that_knows_summaries()
+    public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries()
     {
         var (reading, health) = (Client().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None), new HistoryHealth(null, null, 0, 0));
         await history1.ExpectMsgAsync<AskHistoryHealth>();
@@ -161,7 +161,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Asks_the_scheduler_whether_what_was_recorded_a_moment_ago_is_over()
+    public async Task Asks_the_scheduler_whether_a_recently_recorded_execution_has_finished()
     {
         var finding = Client().FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<SearchExecutions>();
@@ -174,7 +174,7 @@ public sealed class DcronClientSpec : TestKit
 
     // The retry ran long after the first attempt, and its record has not arrived yet.
     [Fact]
-    public async Task Asks_the_scheduler_whenever_a_part_may_be_missing()
+    public async Task Asks_the_scheduler_when_an_attempt_record_may_be_missing()
     {
         var recorded = Recorded(Noon.AddHours(-1));
         var finding = ClientThatKnows(Open(recorded.Id.Due)).FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
@@ -188,7 +188,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Has_nothing_counted_that_is_not_over()
+    public async Task Excludes_unfinished_executions_from_chart_counts()
     {
         var (open, waits) = (Open(Noon), Open(Noon.AddMinutes(1)));
         var client = ClientThatKnows(open, Open(Noon.AddHours(1)), waits with { Attempts = [waits.Attempts[0] with { State = AttemptState.Unplaced }] });
@@ -202,7 +202,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Fills_a_page_up_where_one_may_yet_end_in_another_way()
+    public async Task Refills_a_filtered_page_after_dropping_an_unfinished_execution()
     {
         var wanted = ExecutionQuery.All with { Outcomes = [Outcome.Succeeded] };
         var finding = Client().FindExecutionsAsync(wanted, null, 2, CancellationToken.None);
@@ -242,7 +242,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Does_not_wait_for_a_record_that_is_long_gone()
+    public async Task Does_not_wait_for_the_record_of_an_old_execution()
     {
         var id = ExecutionId.Scheduled(Name, Noon.AddDays(-1));
         var finding = Client().FindExecutionAsync(id, CancellationToken.None);
@@ -255,7 +255,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_that_an_account_is_too_much_and_asks_no_other_history_for_it()
+    public async Task Reports_an_oversized_range_without_trying_another_history()
     {
         var finding = Client().PlanBackfillAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
@@ -267,11 +267,11 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Refuses_a_chart_of_too_many_steps_before_it_asks() =>
+    public async Task Rejects_a_chart_with_too_many_steps_before_querying() =>
         await Assert.ThrowsAsync<ArgumentException>(() => Client().ChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None));
 
     [Fact]
-    public async Task Knows_no_account_of_a_job_that_does_not_exist()
+    public async Task Returns_no_due_time_account_for_an_unknown_job()
     {
         var finding = Client().AccountAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
@@ -281,7 +281,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_why_from_the_job_its_roster_the_nodes_the_history_and_the_queue()
+    public async Task Why_combines_the_job_roster_nodes_history_and_queue()
     {
         var open = Open(Noon);
         Answer(elsewhere, new NodesShown([new NodeView("s1", "10.0.0.1:4053", ["scheduler"], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, "up", null, null, null, null)]));
@@ -308,7 +308,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Shows_the_nodes_as_a_scheduler_node_sees_them()
+    public async Task Lists_nodes_from_a_scheduler_nodes_directory()
     {
         Answer(elsewhere, NoNodes);
 
@@ -317,7 +317,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Shows_the_nodes_as_this_node_sees_them_when_no_scheduler_node_answers()
+    public async Task Lists_nodes_from_the_local_directory_when_no_scheduler_node_responds()
     {
         Answer(directory, NoNodes);
 

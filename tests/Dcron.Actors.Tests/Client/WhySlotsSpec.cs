@@ -27,7 +27,7 @@ public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Set
     [Theory]
     [InlineData(Full, Full)]
     [InlineData(null, "waiting for a free slot on n1, 200 of 200 in use, 3 queued")] // an executor of release 0.2.0
-    public async Task Says_once_what_a_backlog_waits_for(string? executorSays, string expected)
+    public async Task Summarizes_a_backlogs_wait_reason_in_one_line(string? executorSays, string expected)
     {
         var definition = new JobDefinition { Name = Name, Schedule = ScheduleParser.Parse("* * * * *", null, Name), Work = new NoopWork() };
         var job = new JobView(definition, 1, Noon, Noon, null, Noon.AddMinutes(3), [Noon.AddMinutes(4)], [Armed(1), Armed(2), Armed(3)], []);

@@ -9,7 +9,7 @@ public sealed class AcknowledgementsSpec
     private readonly Acknowledgements recorded = new(partitions: 3);
 
     [Fact]
-    public void Tells_everybody_at_once_and_after_a_while_whoever_has_not_answered()
+    public void Notifies_all_partitions_then_retries_those_that_have_not_acknowledged()
     {
         recorded.Ask(1);
 
@@ -22,7 +22,7 @@ public sealed class AcknowledgementsSpec
     }
 
     [Fact]
-    public void Has_nothing_left_to_do_once_all_have_answered()
+    public void Nothing_is_due_once_all_partitions_have_acknowledged()
     {
         recorded.Ask(1);
         RecordAll(1);
@@ -32,7 +32,7 @@ public sealed class AcknowledgementsSpec
     }
 
     [Fact]
-    public void Tells_whoever_came_up_anew_and_everybody_of_the_next_version()
+    public void Resends_to_a_restarted_partition_and_sends_a_new_version_to_all()
     {
         recorded.Ask(1);
         RecordAll(1);
@@ -44,7 +44,7 @@ public sealed class AcknowledgementsSpec
     }
 
     [Fact]
-    public void Answers_whoever_waits_when_the_last_has_recorded_it_with_all_nodes_that_were_not_reached()
+    public void Calls_back_with_the_unreached_nodes_after_the_last_acknowledgement()
     {
         string? answer = null;
         recorded.Ask(1);
@@ -61,7 +61,7 @@ public sealed class AcknowledgementsSpec
     }
 
     [Fact]
-    public void Answers_at_once_where_nothing_is_left_to_record()
+    public void Calls_back_immediately_when_nothing_is_pending()
     {
         var answered = false;
 
@@ -71,7 +71,7 @@ public sealed class AcknowledgementsSpec
     }
 
     [Fact]
-    public void Keeps_nobody_waiting_for_a_later_version()
+    public void A_callback_does_not_wait_for_a_later_version()
     {
         var answers = new List<int>();
         recorded.Ask(1);
@@ -89,7 +89,7 @@ public sealed class AcknowledgementsSpec
     }
 
     [Fact]
-    public void Whoever_is_answered_may_ask_for_more()
+    public void A_callback_may_request_a_new_version()
     {
         recorded.Ask(1);
         recorded.WhenAll(_ => recorded.Ask(2));

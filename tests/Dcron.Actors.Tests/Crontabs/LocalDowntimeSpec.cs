@@ -22,7 +22,7 @@ public sealed class LocalDowntimeSpec : IDisposable
     public void Dispose() => world.Dispose();
 
     [Fact]
-    public void An_outdated_state_repeats_nothing()
+    public void An_outdated_state_does_not_repeat_due_times()
     {
         var a = world.Add("a", Tick);
         world.Run(10.25);
@@ -53,7 +53,7 @@ public sealed class LocalDowntimeSpec : IDisposable
     }
 
     [Fact]
-    public void A_reboot_line_waits_for_the_executor_however_long_that_takes()
+    public void A_reboot_line_waits_indefinitely_for_the_executor()
     {
         var vpn = new Line("vpn", "@reboot").On("a");
         var planner = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", world.Now, NoLogger.Instance);
@@ -65,7 +65,7 @@ public sealed class LocalDowntimeSpec : IDisposable
     }
 
     [Fact]
-    public void The_last_minute_of_a_long_drain_runs_after_the_restart_and_the_rest_is_skipped()
+    public void After_a_long_drain_only_the_last_minutes_due_times_run()
     {
         var a = world.Add("a", Tick);
         world.Run(10.25);

@@ -37,7 +37,7 @@ public sealed class LocalStoreSpec : IDisposable
     }
 
     [Fact]
-    public void On_a_failing_disk_the_state_and_the_results_reach_the_next_process_through_memory()
+    public void State_and_results_survive_a_failing_disk_in_the_memory_directory()
     {
         SaveOnFailingDisk();
 
@@ -57,7 +57,7 @@ public sealed class LocalStoreSpec : IDisposable
     [InlineData("unusable")]
     [InlineData("open to others")]
     [UnsupportedOSPlatform("windows")]
-    public void Without_the_copy_in_memory_the_last_state_on_disk_is_marked_as_outdated(string memory)
+    public void The_state_on_disk_is_outdated_without_the_memory_copy(string memory)
     {
         if (memory == "unusable") File.WriteAllText(Memory, "");
         SaveOnFailingDisk();
@@ -70,7 +70,7 @@ public sealed class LocalStoreSpec : IDisposable
     }
 
     [Fact]
-    public void Corrupt_files_are_named_and_block_nothing()
+    public void Corrupt_files_are_logged_and_ignored()
     {
         using (var store = Open()) store.Commit(State, [Result(1)], 0, readsHead: false);
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories)) File.WriteAllBytes(file, [0xFF, 0xFF]);

@@ -22,7 +22,7 @@ public sealed class RenamedLinesSpec : IDisposable
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void A_pause_passes_to_the_new_job_and_can_be_lifted_there(bool wasOnce, bool isOnce, string node)
+    public void The_new_job_inherits_a_pause_and_can_be_resumed(bool wasOnce, bool isOnce, string node)
     {
         var (before, after) = Lines(wasOnce, isOnce);
         var a = world.Add("a", before);
@@ -50,7 +50,7 @@ public sealed class RenamedLinesSpec : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_drain_or_a_pause_of_all_jobs_does_not_become_the_new_jobs_own(bool isDrain)
+    public void The_new_job_does_not_inherit_a_drain_or_global_pause(bool isDrain)
     {
         var (before, after) = Lines(wasOnce: false, isOnce: false);
         var a = world.Add("a", before);
@@ -73,7 +73,7 @@ public sealed class RenamedLinesSpec : IDisposable
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void A_due_time_that_has_just_run_is_not_repeated_even_if_the_nodes_clock_is_ahead(bool wasOnce, bool isOnce)
+    public void A_rename_repeats_no_due_time_when_the_nodes_clock_is_ahead(bool wasOnce, bool isOnce)
     {
         var (before, after) = Lines(wasOnce, isOnce);
         var a = world.Add("a", before);

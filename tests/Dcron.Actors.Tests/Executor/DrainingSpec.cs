@@ -34,7 +34,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Ends_as_soon_as_the_executor_is_drained()
+    public async Task Completes_as_soon_as_the_executor_is_drained()
     {
         var ending = EndAsync();
         await executor.ExpectMsgAsync<StopWork>();
@@ -46,7 +46,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Ends_what_still_runs_after_the_drain_timeout_and_waits_for_its_results()
+    public async Task Terminates_running_attempts_after_the_drain_timeout_and_awaits_their_results()
     {
         var ending = EndAsync();
         await executor.ExpectMsgAsync<StopWork>();
@@ -61,7 +61,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Kills_what_has_not_ended_ten_seconds_later()
+    public async Task Kills_attempts_that_still_run_ten_seconds_after_termination()
     {
         var ending = EndAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
         await executor.ExpectMsgAsync<StopWork>();
@@ -77,7 +77,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Ends_what_still_runs_at_once_on_a_node_that_the_cluster_has_downed()
+    public async Task Terminates_running_attempts_immediately_on_a_downed_node()
     {
         var ending = EndAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
         Assert.Same(StopWork.Unheard, await executor.ExpectMsgAsync<StopWork>());
@@ -91,7 +91,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Ends_also_when_the_results_find_nobody()
+    public async Task Completes_even_if_the_results_are_never_acknowledged()
     {
         var ending = EndAsync();
 
@@ -133,7 +133,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public async Task Ends_what_still_runs_after_what_is_left_of_a_shared_timeout()
+    public async Task Terminates_running_attempts_after_the_remainder_of_a_shared_timeout()
     {
         var ending = ExecutorShutdown.RunAsync(Sys, isRestart: false, TimeSpan.FromSeconds(5), clock);
         await executor.ExpectMsgAsync<StopWork>();
@@ -147,7 +147,7 @@ public sealed class DrainingSpec : TestKit
     }
 
     [Fact]
-    public void Has_more_time_than_it_may_take() =>
+    public void The_shutdown_phase_timeout_exceeds_the_longest_drain() =>
         Assert.True(CoordinatedShutdown.Get(Sys).Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) >= Settings.DrainTimeout + TimeSpan.FromSeconds(15));
 
     private Task EndAsync() => EndAsync(CoordinatedShutdown.UnknownReason.Instance);

@@ -32,7 +32,7 @@ public sealed class ExecutionLeaseSpec
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Takes_as_many_as_would_live_on_after_a_split(string schedulers, string confirming, bool valid)
+    public void Requires_confirmations_from_enough_schedulers_to_survive_a_split(string schedulers, string confirming, bool valid)
     {
         var stamp = lease.Ask(Those(schedulers));
         foreach (var by in Those(confirming)) lease.Confirm(by, stamp);
@@ -40,7 +40,7 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void Lasts_from_the_asking_of_the_last_that_was_needed()
+    public void Lasts_from_the_request_time_of_the_oldest_required_confirmation()
     {
         var first = lease.Ask([A, B, C]);
         lease.Confirm(A, first);
@@ -61,7 +61,7 @@ public sealed class ExecutionLeaseSpec
 
     // The node was frozen for 25 s and downed meanwhile. Its own scheduler does not know that yet, and the others do not respond.
     [Fact]
-    public void Is_not_granted_by_the_scheduler_on_board_alone()
+    public void Is_not_granted_by_the_local_scheduler_alone()
     {
         foreach (var by in (Address[])[A, B, C]) lease.Confirm(by, lease.Ask([A, B, C]));
         clock.Milliseconds += 25_000;
@@ -71,7 +71,7 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void Needs_the_word_of_no_scheduler_that_has_left()
+    public void Needs_no_confirmation_from_schedulers_that_have_left()
     {
         lease.Confirm(C, lease.Ask([A, B, C]));
         Assert.False(lease.IsValid);
@@ -83,7 +83,7 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void Takes_no_confirmation_from_the_future_and_none_twice()
+    public void Ignores_future_and_out_of_order_confirmations()
     {
         var stamp = lease.Ask([A]);
         lease.Confirm(A, stamp + 1);
@@ -96,7 +96,7 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void Is_missing_when_it_has_been_asked_for_in_vain_for_as_long_as_one_lasts()
+    public void Is_missing_after_one_lease_period_without_confirmation()
     {
         Assert.False(lease.IsMissing);
         lease.Ask([A]);
@@ -117,7 +117,7 @@ public sealed class ExecutionLeaseSpec
     [InlineData("abc", "oo1", true)] // the first two have an older table
     [InlineData("abc", "9s-", true)]
     [InlineData("ab", "s-", false)] // half is not enough with a membership table
-    public void Takes_one_that_has_read_the_list_or_the_word_of_all(string schedulers, string words, bool valid)
+    public void Requires_one_membership_table_read_or_confirmation_from_all_schedulers(string schedulers, string words, bool valid)
     {
         var stamp = lease.Ask(Those(schedulers));
         foreach (var (by, word) in Those(schedulers).Zip(words))
@@ -131,7 +131,7 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void Counts_from_when_the_list_was_read_and_needs_the_word_of_those_that_are_joining()
+    public void Counts_from_the_table_read_and_otherwise_needs_joining_schedulers_too()
     {
         var stamp = lease.Ask([A], [B]);
         lease.Confirm(A, stamp, new MembershipVerdict(true, true, TimeSpan.FromSeconds(1)));

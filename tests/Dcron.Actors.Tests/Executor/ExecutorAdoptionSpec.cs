@@ -24,7 +24,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     private readonly string folder = System.IO.Directory.CreateTempSubdirectory("dcron-held").FullName;
 
     [Fact]
-    public async Task It_answers_for_the_owner_of_a_live_command_that_the_start_ledger_has_forgotten_in_a_crash_loop()
+    public async Task Reports_an_adopted_commands_owner_that_a_crash_loop_evicted_from_the_ledger()
     {
         var shim = Leave(Free);
         for (var i = 1; i <= 60; i++) OpenLedger(new Incarnation(Owner.Value + i)).Dispose();
@@ -39,7 +39,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     [Fact]
-    public async Task With_a_scheduler_that_awaits_it_a_restart_leaves_all_commands_running()
+    public async Task A_restart_leaves_commands_running_if_the_scheduler_awaits_the_node()
     {
         var shim = Leave(Free, Exclusive);
         var executor = await AdoptAsync();
@@ -51,7 +51,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     [Fact]
-    public async Task With_an_older_scheduler_it_ends_what_forbids_overlap_and_may_run_elsewhere_by_now()
+    public async Task Terminates_adopted_exclusive_commands_under_an_older_scheduler()
     {
         var shim = Leave(Free, Exclusive);
         var executor = await AdoptAsync();

@@ -8,7 +8,7 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
-    public async Task Skips_what_passed_unseen_where_its_job_does_not_want_it_so_late()
+    public async Task Skips_attempts_whose_start_deadline_passed_during_a_clock_jump()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(
@@ -29,7 +29,7 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
 
     // Waiting for a lease or a free slot does not count as a time jump.
     [Fact]
-    public async Task Starts_what_waited_for_its_warrant_however_late()
+    public async Task Starts_an_attempt_that_waited_for_the_lease_past_its_deadline()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { StartBy = Due.AddMinutes(1) }));
@@ -41,7 +41,7 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Ends_no_work_by_its_timeout_because_the_clock_was_put_forward()
+    public async Task A_forward_clock_jump_does_not_trigger_a_timeout()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon, timeout: TimeSpan.FromMinutes(30)));
@@ -55,7 +55,7 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Starts_nothing_early_when_the_clock_is_put_back()
+    public async Task A_backward_clock_jump_starts_nothing_early()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
