@@ -7,7 +7,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>A node that stops gives back what it has not started, and ends what it has.</summary>
+/// <summary>A stopping node returns its armed attempts to the scheduler, and finishes its running ones.</summary>
 public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]

@@ -6,7 +6,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>Whom an executor obeys, and that it carries out each order once.</summary>
+/// <summary>Which scheduler's orders an executor accepts, and that it applies each order once.</summary>
 public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]

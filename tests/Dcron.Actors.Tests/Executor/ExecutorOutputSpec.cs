@@ -6,7 +6,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>What an attempt writes is told while it runs.</summary>
+/// <summary>Reading an attempt's output while it runs.</summary>
 public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     private static readonly ArmedAttempt Work = Attempt("backup", Noon);

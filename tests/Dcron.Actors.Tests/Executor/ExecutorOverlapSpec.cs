@@ -7,7 +7,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>The overlap policy where the executor decides: at the due time, by itself, whether or not a scheduler is there.</summary>
+/// <summary>The executor enforces the overlap policy at the due time, with or without a scheduler.</summary>
 public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
         await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(10));
         Assert.Equal(1, Runner.Count);
 
-        // The failure has been reported again meanwhile, so the answer to this is not what comes next.
+        // Send directly: the failure has been resent meanwhile, so the next message is not this batch's acknowledgement.
         executor.Tell(new OrderBatch(1, Self, 3, [new Order.Acknowledge(first.Id)]), Scheduler.Ref);
 
         Assert.Equal(Due, (await Runner.StartedAsync()).Run.Attempt.StartAt);

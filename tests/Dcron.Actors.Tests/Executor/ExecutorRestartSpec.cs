@@ -8,7 +8,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>An executor whose process has crashed, and the one after it.</summary>
+/// <summary>An executor's next process after a crash.</summary>
 public sealed class ExecutorRestartSpec : ExecutorTest
 {
     private static readonly Incarnation Next = new(8);

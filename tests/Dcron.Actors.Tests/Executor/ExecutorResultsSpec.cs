@@ -6,7 +6,7 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>How work ends, and who has to hear of it before an executor forgets it.</summary>
+/// <summary>How attempts finish, and which acknowledgements an executor needs before it forgets them.</summary>
 public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]

@@ -43,7 +43,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Hears_others_while_many_thousands_are_due_and_starts_them_all()
     {
         IActorRef executor = ActorRefs.Nobody;
-        // The order comes while the first of them is being started.
+        // The order arrives while the first attempt is starting.
         var counting = new CountingRunner(onFirst: () => executor.Tell(new OrderBatch(1, Self, 2, [new Order.Disarm(Attempt("j10499", Due).Id)]), Scheduler.Ref));
         Noop = counting;
         executor = await StartObeyingAsync();

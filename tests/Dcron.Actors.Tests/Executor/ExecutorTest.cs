@@ -19,7 +19,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>One executor under clocks and over work that the test has in hand, with probes for the scheduler, the directory and the history.</summary>
+/// <summary>One executor with fake clocks and scripted work, and probes for the scheduler, the node directory and the history.</summary>
 public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loglevel = WARNING\nakka.loggers = []\nakka.log-dead-letters = off", "executor", output)
 {
     private protected static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -39,7 +39,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
     private protected Func<long, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
 
-    /// <summary>It is the executor of plain crontab lines.</summary>
+    /// <summary>True for the local executor, which runs per-node crontab lines.</summary>
     private protected bool IsLocal { get; set; }
 
     /// <summary>If set, the executor has the real runners instead of <see cref="Runner"/>.</summary>
@@ -54,7 +54,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
 
-    /// <summary>An executor that obeys term 1 and has no warrant yet.</summary>
+    /// <summary>Starts an executor that is connected to the scheduler of term 1, but has no lease yet.</summary>
     private protected async Task<IActorRef> StartObeyingAsync()
     {
         var executor = Start();
@@ -69,7 +69,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
         return await Scheduler.ExpectMsgAsync<LedgerReport>();
     }
 
-    /// <summary>Leave to start armed work, for one warrant from now.</summary>
+    /// <summary>Grants the execution lease for one lease period from now.</summary>
     private protected async Task ConfirmAsync(IActorRef executor)
     {
         executor.Tell(new Pulse(1, Self, BootClock.Milliseconds));
@@ -84,13 +84,13 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
     private protected async Task AdvanceAsync(IActorRef executor, TimeSpan by)
     {
-        // It must have set its timer: one that is being set while time jumps is set by the time before.
+        // Let the executor set its timer first. A timer that is set during the jump would be based on the old time.
         await SettledAsync(executor);
         Clock.Advance(by);
         await SettledAsync(executor);
     }
 
-    /// <summary>Advances with a confirmation right before the end, so that the warrant holds.</summary>
+    /// <summary>Advances the clock and renews the lease just before the end, so that it is valid afterwards.</summary>
     private protected async Task AdvanceConfirmedAsync(IActorRef executor, TimeSpan by)
     {
         await AdvanceAsync(executor, by - TimeSpan.FromMilliseconds(1));
@@ -108,7 +108,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
         return run;
     }
 
-    /// <summary>The only report that comes next.</summary>
+    /// <summary>Expects the next batch to contain exactly one report.</summary>
     private protected async Task<Report> ReportAsync() => Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports);
 
     private protected async Task<AttemptResult> FinishedAsync() => Assert.IsType<Report.Finished>(await ReportAsync()).Result;
@@ -145,7 +145,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     }
 }
 
-/// <summary>A clock that can be put forward and back, as by hand or NTP: timers and timestamps do not see it.</summary>
+/// <summary>A clock whose wall time can jump, as after a manual or NTP adjustment. Timers and timestamps are unaffected.</summary>
 internal sealed class SteppedClock(DateTimeOffset now) : FakeTimeProvider(now)
 {
     private long off;
@@ -157,7 +157,7 @@ internal sealed class SteppedClock(DateTimeOffset now) : FakeTimeProvider(now)
     public void Step(TimeSpan by) => Interlocked.Add(ref off, by.Ticks);
 }
 
-/// <summary>Goes with the timers of the test, and on while the machine is suspended.</summary>
+/// <summary>Follows the test's timers, and also advances during a simulated suspend.</summary>
 internal sealed class SteppedBootClock(FakeTimeProvider clock) : IBootClock
 {
     private long suspended;

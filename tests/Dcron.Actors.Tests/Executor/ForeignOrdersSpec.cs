@@ -15,7 +15,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>What belongs to another process of a node is not obeyed and not believed, and the log names it without what may be secret.</summary>
+/// <summary>Orders and results of another process of a node are ignored, and logged without secrets.</summary>
 public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "foreign", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

@@ -85,7 +85,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     public async Task Keeps_in_the_history_what_the_level_of_the_log_leaves_out()
     {
         Sys.EventStream.SetLogLevel(LogLevel.ErrorLevel);
-        var quiet = Logging.GetLogger(Sys.EventStream, this); // keeps the level that it was made with
+        var quiet = Logging.GetLogger(Sys.EventStream, this); // a logger keeps its initial level
         var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false)), quiet);
 
         Assert.StartsWith("hallo\n[not copied to the node's log: it is filtered out by dcron.log.level", ended.Output.ToText(), StringComparison.Ordinal);

@@ -4,7 +4,7 @@ using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>A runner whose work goes on until the test ends it.</summary>
+/// <summary>A runner whose work runs until the test completes it.</summary>
 internal sealed class ScriptedRunner(string kind = "shell") : IWorkRunner
 {
     private readonly Channel<ScriptedRun> started = Channel.CreateUnbounded<ScriptedRun>();
@@ -12,7 +12,6 @@ internal sealed class ScriptedRunner(string kind = "shell") : IWorkRunner
 
     public string Kind => kind;
 
-    /// <summary>How many runs were started.</summary>
     public int Count => Volatile.Read(ref count);
 
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
@@ -46,6 +45,5 @@ internal sealed class ScriptedRun
 
     public void End(RunEnd end) => ending.TrySetResult(end);
 
-    /// <summary>It has been told to end.</summary>
     public Task StoppedAsync() => stopped.Task.WaitAsync(Patience, TimeProvider.System);
 }

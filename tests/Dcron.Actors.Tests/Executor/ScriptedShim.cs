@@ -11,7 +11,7 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>The shim of an earlier process, without processes. It serves one successor, and its commands run until they are stopped.</summary>
+/// <summary>Simulates an earlier node process's shim without real processes. It serves one successor, and its commands run until they are stopped.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ScriptedShim
 {
@@ -19,7 +19,7 @@ internal sealed class ScriptedShim
 
     public ScriptedShim(string folder, Incarnation owner, IReadOnlyList<ArmedAttempt> commands)
     {
-        // No process has this number, so a successor that gives up on the shim kills nothing.
+        // No process has this PID, so a successor that gives up on the shim kills nothing.
         var listener = new ShimSocket(folder, new ProcessIdentity(int.MaxValue, 0)).Listen();
         Detached = Task.Factory.StartNew(
             () =>
@@ -31,7 +31,7 @@ internal sealed class ScriptedShim
 
     public IReadOnlyCollection<(AttemptId, Outcome)> Stops => stops;
 
-    /// <summary>The successor has closed the connection, and everything that it sent has been read.</summary>
+    /// <summary>Completes when the successor has closed the connection and all its frames have been read.</summary>
     public Task Detached { get; }
 
     private void Serve(ShimChannel node, Incarnation owner, IReadOnlyList<ArmedAttempt> commands)

@@ -10,7 +10,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.History;
 
-/// <summary>A store whose writes end when the test says so.</summary>
+/// <summary>A store whose writes complete only when the test completes them.</summary>
 internal sealed class FakeStore : IExecutionStore
 {
     private readonly Channel<Write> writes = Channel.CreateUnbounded<Write>();
@@ -23,16 +23,16 @@ internal sealed class FakeStore : IExecutionStore
 
     public HistoryEviction? LastEviction { get; set; }
 
-    /// <summary>What reads answer with.</summary>
+    /// <summary>Supplies the result of every read.</summary>
     public Func<RecordedExecution?> Found { get; set; } = () => null;
 
-    /// <summary>Tidying ends with it.</summary>
+    /// <summary>Supplies the task that <see cref="TidyAsync"/> returns.</summary>
     public Func<Task> Tidying { get; set; } = () => Task.CompletedTask;
 
-    /// <summary>Why trimming jobs fails; null: it succeeds.</summary>
+    /// <summary>If set, trimming by job fails with this message.</summary>
     public string? TrimFault { get; set; }
 
-    /// <summary>Why trimming by age fails; null: it succeeds.</summary>
+    /// <summary>If set, trimming by age fails with this message.</summary>
     public string? OlderTrimFault { get; set; }
 
     public bool HasWrites => writes.Reader.Count > 0;

@@ -7,7 +7,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Executor.Starts;
 
-/// <summary>Real processes that an earlier process of the node is said to have left behind.</summary>
+/// <summary>Real processes, treated as orphans of an earlier process of the node.</summary>
 public sealed class OrphansSpec
 {
     private readonly TaskCompletionSource<OrphanEnded> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,7 +26,7 @@ public sealed class OrphansSpec
         Assert.Null(ProcessIdentity.Of(child));
     }
 
-    // It dies of a broken pipe when the node does; what it started goes on.
+    // The session leader dies of a broken pipe when the node dies, but its children keep running.
     [Fact]
     public async Task Ends_what_is_left_of_work_whose_first_process_is_gone()
     {
@@ -45,7 +45,7 @@ public sealed class OrphansSpec
         Assert.Null(ProcessIdentity.Of(child));
     }
 
-    // The node died between the start of the process and its note.
+    // The node died after starting the process but before recording its PID.
     [Fact]
     public async Task Finds_what_its_file_of_starts_does_not_name()
     {
@@ -66,7 +66,7 @@ public sealed class OrphansSpec
     public async Task Awaits_it_where_it_is_to_go_on()
     {
         using var work = Leader("echo begun; read line");
-        // Now it leads its session, and is reached by signals to that.
+        // By now the process is a session leader, so signals to the session reach it.
         Assert.Equal("begun", await work.StandardOutput.ReadLineAsync());
         using var orphans = new Orphans(OrphanPolicy.Wait, TimeProvider.System, ended.SetResult);
 
@@ -77,7 +77,7 @@ public sealed class OrphansSpec
         Assert.Contains("went on to its end", (await ended.Task.WaitAsync(Patience, TimeProvider.System)).Reason);
     }
 
-    // As work does whose node lives: what a job leaves in the background is not waited for.
+    // As on a live node, a job's background processes are not waited for.
     [Fact]
     public async Task Waits_for_the_first_process_only()
     {
@@ -98,7 +98,7 @@ public sealed class OrphansSpec
     public async Task Ends_it_all_the_same_when_somebody_kills_the_attempt()
     {
         using var work = Leader("echo begun; read line");
-        // Now it leads its session, and is reached by signals to that.
+        // By now the process is a session leader, so signals to the session reach it.
         Assert.Equal("begun", await work.StandardOutput.ReadLineAsync());
         using var orphans = new Orphans(OrphanPolicy.Wait, TimeProvider.System, ended.SetResult);
         orphans.Take(Attempt(ProcessIdentity.Of(work.Id)));
@@ -117,7 +117,7 @@ public sealed class OrphansSpec
         Assert.NotNull(orphans.Take(Attempt(new ProcessIdentity(Environment.ProcessId, 1)) with { Id = Attempt(null).Id with { Number = 2 } }));
     }
 
-    // It leads a session of its own, as all shell work does.
+    // Like all shell work, the script runs in its own session.
     private static Process Leader(string script, Dictionary<string, string>? environment = null)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Unix sessions and the setsid program of Linux");
@@ -132,7 +132,7 @@ public sealed class OrphansSpec
     private static StartedAttempt Attempt(ProcessIdentity? process) =>
         new(new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), "n1", 1), DateTimeOffset.UnixEpoch, Trigger.Schedule, 1, HistoryPolicy.Default) { Process = process };
 
-    /// <summary>Its clock runs a hundred times as fast as its timers.</summary>
+    /// <summary>Its wall time runs a hundred times as fast as its timers.</summary>
     private sealed class Hurried : TimeProvider
     {
         private readonly DateTimeOffset began = System.GetUtcNow();

@@ -11,7 +11,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Executor.Starts;
 
-/// <summary>What one process of a node writes, the next one reads.</summary>
+/// <summary>Each process of a node reads the start ledger that the previous one wrote.</summary>
 public sealed class StartLedgerSpec : IDisposable
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -225,7 +225,7 @@ public sealed class StartLedgerSpec : IDisposable
         return successors[^1];
     }
 
-    // What the file holds now is what it holds when the process dies now: its lock goes with it.
+    // A copy has the content that a crash would leave behind, without the lock.
     private StartLedger AfterACrash()
     {
         System.IO.File.Copy(File, File + ".left");
