@@ -11,7 +11,7 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
-    public async Task Is_drained_at_once_when_it_holds_nothing()
+    public async Task An_idle_executor_drains_immediately()
     {
         var executor = await StartObeyingAsync();
 
@@ -22,7 +22,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Starts_nothing_more_and_says_each_second_that_it_drains()
+    public async Task Starts_nothing_while_draining_and_sends_a_notice_every_second()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
@@ -38,7 +38,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Plain_lines_start_until_the_awaited_run_ends_or_a_long_drain_is_nearly_over(bool ends)
+    public async Task Per_node_lines_start_until_the_awaited_run_ends_or_the_timeout_nears(bool ends)
     {
         (IsLocal, Settings) = (true, Settings with { DrainTimeout = TimeSpan.FromSeconds(35) });
         var executor = await StartObeyingAsync();
@@ -54,7 +54,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Tells_a_new_scheduler_that_it_drains()
+    public async Task Sends_a_drain_notice_to_a_new_scheduler()
     {
         var executor = await StartObeyingAsync();
         executor.Tell(StopWork.Instance, TestActor);
@@ -66,7 +66,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Is_drained_when_its_armed_work_has_been_taken_back()
+    public async Task Finishes_draining_when_its_armed_attempts_are_disarmed()
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Due);
@@ -81,7 +81,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Does_not_wait_long_for_a_scheduler_to_take_armed_work_back()
+    public async Task Waits_only_three_seconds_for_the_scheduler_to_disarm_attempts()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
@@ -96,7 +96,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Is_drained_when_running_work_has_ended_and_both_have_the_result()
+    public async Task Finishes_draining_when_scheduler_and_history_acknowledge_the_result()
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Noon);
@@ -115,7 +115,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task On_a_downed_node_it_waits_for_the_end_of_its_work_and_for_nobodys_word()
+    public async Task A_downed_node_waits_for_running_attempts_but_not_for_acknowledgements()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon));
@@ -147,7 +147,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task What_it_cuts_off_when_it_is_told_to_is_lost_as_after_a_crash()
+    public async Task An_attempt_terminated_by_shutdown_is_reported_as_lost()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon));

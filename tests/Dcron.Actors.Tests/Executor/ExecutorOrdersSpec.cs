@@ -25,7 +25,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Tells_a_new_term_what_it_holds_and_which_term_it_obeyed_before()
+    public async Task Reports_its_ledger_and_previous_term_to_a_new_scheduler()
     {
         var executor = await StartObeyingAsync();
         await RunningAsync(executor, Attempt("a", Noon));
@@ -40,7 +40,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Starts_what_an_earlier_term_armed()
+    public async Task Starts_attempts_armed_in_an_earlier_term()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
@@ -53,7 +53,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Does_nothing_that_is_said_to_another_process()
+    public async Task Ignores_messages_addressed_to_another_incarnation()
     {
         var executor = Start();
 
@@ -65,7 +65,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Takes_each_batch_once_and_in_order()
+    public async Task Applies_each_batch_once_and_in_order()
     {
         var executor = await StartObeyingAsync();
         var (first, second) = (Attempt("a", Due), Attempt("b", Due));
@@ -80,7 +80,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Counts_batches_anew_after_a_hello()
+    public async Task Restarts_batch_numbering_after_a_hello()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));

@@ -12,7 +12,7 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     private static readonly ArmedAttempt Work = Attempt("backup", Noon);
 
     [Fact]
-    public async Task Tells_at_once_what_there_is()
+    public async Task Returns_the_available_output_immediately()
     {
         var (_, service, run) = await StartWorkAsync();
         run.Run.Output.Append("hello");
@@ -22,7 +22,7 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Answers_who_waits_when_something_is_written()
+    public async Task Answers_a_waiting_reader_when_output_arrives()
     {
         var (_, service, run) = await StartWorkAsync();
         var asked = AskAsync(service, 0, wait: true);
@@ -35,7 +35,7 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Answers_who_waits_in_vain_so_that_it_knows_that_the_node_lives()
+    public async Task Sends_a_waiting_reader_an_empty_reply_as_a_heartbeat()
     {
         var (_, service, _) = await StartWorkAsync();
         var asked = AskAsync(service, 0, wait: true);
@@ -47,7 +47,7 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Tells_a_reader_the_end_although_the_attempt_is_over()
+    public async Task An_existing_reader_gets_the_remaining_output_after_the_attempt_finishes()
     {
         var (executor, service, run) = await StartWorkAsync();
         await AskAsync(service, 0, wait: false);
@@ -66,7 +66,7 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Knows_nothing_of_what_has_not_started()
+    public async Task Returns_nothing_for_an_attempt_that_has_not_started()
     {
         var executor = await StartObeyingAsync();
 

@@ -11,7 +11,7 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
-    public async Task Skips_what_is_due_while_another_runs_and_reports_it_like_any_outcome()
+    public async Task Skips_an_overlapping_attempt_and_reports_the_skip()
     {
         var executor = await StartObeyingAsync();
         await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Skip });
@@ -24,7 +24,7 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Starts_what_is_queued_when_the_one_before_has_ended()
+    public async Task Starts_a_queued_attempt_when_the_previous_one_finishes()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Queue });
@@ -38,7 +38,7 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Ends_what_runs_for_what_replaces_it()
+    public async Task Stops_the_running_attempt_before_starting_its_replacement()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Replace });
@@ -53,7 +53,7 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Decides_nothing_without_a_warrant()
+    public async Task Does_not_apply_the_overlap_policy_without_a_lease()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Replace });
@@ -67,7 +67,7 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Lets_the_next_one_start_after_a_failure_only_when_the_scheduler_has_answered_it()
+    public async Task A_retryable_failure_blocks_the_next_attempt_until_acknowledged()
     {
         var executor = await StartObeyingAsync();
         var first = Attempt("a", Noon) with { Overlap = OverlapPolicy.Queue, RetryPossible = true };

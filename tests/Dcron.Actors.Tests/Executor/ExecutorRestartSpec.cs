@@ -19,7 +19,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
         : base(output) => Settings = Settings with { StartsFile = Path.Combine(folder, "n1.starts") };
 
     [Fact]
-    public async Task The_next_process_reports_exactly_what_had_started()
+    public async Task The_next_process_reports_only_the_attempts_that_had_started()
     {
         var executor = await StartObeyingAsync();
         var running = Attempt("running", Noon);
@@ -39,7 +39,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
     }
 
     [Fact]
-    public async Task The_next_process_knows_how_that_ended_which_nobody_had_acknowledged()
+    public async Task The_next_process_resends_an_unacknowledged_result()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon));
@@ -53,7 +53,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
     }
 
     [Fact]
-    public async Task What_both_have_acknowledged_is_forgotten()
+    public async Task The_next_process_forgets_a_fully_acknowledged_attempt()
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Noon, new NoopWork());
@@ -69,7 +69,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
     }
 
     [Fact]
-    public async Task What_had_started_is_not_started_again_though_it_is_armed_again()
+    public async Task The_next_process_does_not_rerun_a_started_attempt_when_rearmed()
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Noon);

@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
-    public async Task Tells_the_scheduler_the_result_and_the_history_the_output_too()
+    public async Task Sends_the_result_to_the_scheduler_and_with_output_to_the_history()
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Noon);
@@ -43,7 +43,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Times_out_without_a_warrant_too()
+    public async Task Enforces_the_timeout_without_a_lease()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon, timeout: TimeSpan.FromMinutes(5)));
@@ -54,7 +54,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Calls_succeeded_what_succeeded_although_it_was_told_to_stop()
+    public async Task Reports_success_if_the_work_succeeds_after_a_stop_request()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon, timeout: TimeSpan.FromSeconds(5)));
@@ -113,7 +113,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Tells_a_new_scheduler_the_results_that_no_scheduler_has_acknowledged()
+    public async Task Resends_unacknowledged_results_to_a_new_scheduler()
     {
         var executor = await StartObeyingAsync();
         (await RunningAsync(executor, Attempt("a", Noon))).End(RunEnd.Succeeded(0));
@@ -146,7 +146,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     [InlineData(true, false, 1)]
     [InlineData(false, true, 1)]
     [InlineData(true, true, 0)]
-    public async Task Forgets_an_attempt_only_when_both_have_it(bool scheduler, bool history, int held)
+    public async Task Forgets_an_attempt_only_after_scheduler_and_history_acknowledge_it(bool scheduler, bool history, int held)
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Noon);
@@ -161,7 +161,7 @@ public sealed class ExecutorResultsSpec(ITestOutputHelper output) : ExecutorTest
     }
 
     [Fact]
-    public async Task Stops_what_runs_when_it_stops_itself()
+    public async Task Stops_running_attempts_when_the_executor_stops()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Attempt("a", Noon));

@@ -18,7 +18,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData("", 160)]
     [InlineData("dcron.executor.max-running = 200", 200)]
     [InlineData("dcron.executor { max-running = 200, reserved-slots = 10 }", 190)]
-    public async Task Holds_one_job_to_its_share_of_the_slots(string hocon, int share)
+    public async Task Limits_one_job_to_its_share_of_the_slots(string hocon, int share)
     {
         Settings = DcronSettings.From(ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)) with { NodeName = "n1" };
         MeasureOpenFiles = _ => null;
@@ -35,7 +35,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Gathers_results_while_many_attempts_wait_but_not_the_answer_to_an_order(bool disarms)
+    public async Task Batches_results_during_a_backlog_but_answers_orders_immediately(bool disarms)
     {
         Settings = Settings with { MaxRunning = 1 };
         var executor = await StartObeyingAsync();
@@ -75,7 +75,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Lets_attempts_wait_for_file_descriptors_names_the_limit_and_follows_it()
+    public async Task Limits_slots_to_the_current_open_file_limit_and_reports_it()
     {
         long limit = 1024;
         Settings = Settings with { MaxRunning = 1500, MaxRunningIsConfigured = true };

@@ -11,7 +11,7 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     [Fact]
-    public async Task Holds_an_attempt_until_it_is_due_and_starts_it_on_the_tick()
+    public async Task Starts_an_attempt_exactly_at_its_due_time()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
@@ -26,7 +26,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Starts_nothing_without_a_warrant_and_what_is_due_as_soon_as_it_has_one()
+    public async Task Starts_a_due_attempt_only_once_it_has_a_lease()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
@@ -40,7 +40,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Hears_others_while_many_thousands_are_due_and_starts_them_all()
+    public async Task Handles_orders_while_starting_thousands_of_due_attempts()
     {
         IActorRef executor = ActorRefs.Nobody;
         // The order arrives while the first attempt is starting.
@@ -57,7 +57,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Tells_a_long_ledger_in_parts()
+    public async Task Sends_a_long_ledger_in_parts()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, [.. Enumerable.Range(0, 5001).Select(i => new Order.Arm(Attempt($"j{i}", Due)))]);
@@ -70,7 +70,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Takes_no_leave_from_a_confirmation_that_was_asked_for_too_long_ago()
+    public async Task Grants_no_lease_from_an_expired_confirmation()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)));
@@ -84,7 +84,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Takes_no_leave_from_a_confirmation_for_another_process_or_from_the_future()
+    public async Task Ignores_confirmations_for_another_process_or_from_the_future()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)));
@@ -97,7 +97,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Starts_nothing_after_its_machine_was_suspended_until_it_is_confirmed_again()
+    public async Task Starts_nothing_after_a_suspend_until_the_lease_is_renewed()
     {
         var executor = await StartObeyingAsync();
         await ConfirmAsync(executor);
@@ -112,7 +112,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Asks_each_second_for_its_warrant_and_says_how_busy_it_is()
+    public async Task Requests_a_lease_every_second_and_reports_its_load()
     {
         MeasureOpenFiles = _ => null;
         var executor = await StartObeyingAsync();
@@ -127,7 +127,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Tells_a_scheduler_node_how_long_its_answer_took()
+    public async Task Reports_the_round_trip_time_to_a_scheduler_node()
     {
         var executor = await StartObeyingAsync();
         var first = await Directory.ExpectMsgAsync<PulseRequest>();
@@ -141,7 +141,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Runs_no_more_at_once_than_it_may_and_the_others_in_order_of_their_due_times()
+    public async Task Respects_max_running_and_starts_queued_attempts_in_due_order()
     {
         Settings = Settings with { MaxRunning = 1 };
         var executor = await StartObeyingAsync();
@@ -160,7 +160,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Starts_the_next_at_once_when_there_is_room_again()
+    public async Task Starts_the_next_attempt_as_soon_as_a_slot_is_free()
     {
         Settings = Settings with { MaxRunning = 1 };
         var executor = await StartObeyingAsync();
@@ -187,7 +187,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Refuses_to_disarm_what_has_started()
+    public async Task Refuses_to_disarm_a_started_attempt()
     {
         var executor = await StartObeyingAsync();
         var attempt = Attempt("a", Noon);
@@ -199,7 +199,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Reports_of_work_that_is_over_at_once_only_how_it_ended()
+    public async Task Reports_only_the_result_of_work_that_finishes_synchronously()
     {
         var executor = await StartObeyingAsync();
         await ConfirmAsync(executor);
@@ -211,7 +211,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Starts_all_work_that_is_over_at_once_however_little_may_run()
+    public async Task Work_that_finishes_synchronously_is_not_limited_by_max_running()
     {
         Settings = Settings with { MaxRunning = 1 };
         var executor = await StartObeyingAsync();

@@ -11,7 +11,7 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     [Theory]
     [InlineData(60)]
     [InlineData(-60)]
-    public async Task Is_the_last_start_wherever_the_clock_is_by_then(int seconds)
+    public async Task The_stop_time_is_the_last_start_despite_clock_jumps(int seconds)
     {
         var executor = await StartObeyingAsync();
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
@@ -23,7 +23,7 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     [Fact]
-    public async Task Nothing_starts_after_it_was_told()
+    public async Task Nothing_starts_after_the_stop_time_was_reported()
     {
         var executor = await StartObeyingAsync();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
@@ -36,7 +36,7 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     [Fact]
-    public void Reaches_another_node()
+    public void The_stop_time_survives_serialization()
     {
         var (row, notice) = (WireTable.ByType[typeof(DrainNotice)], new DrainNotice(0, Self) { StoppedBy = Noon });
 

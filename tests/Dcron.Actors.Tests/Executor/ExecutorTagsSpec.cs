@@ -13,7 +13,7 @@ public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(ou
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Fact]
-    public async Task Warns_once_of_an_older_scheduler_and_gives_the_tags_to_its_successor()
+    public async Task Warns_once_about_an_older_scheduler_and_sends_its_successor_the_tags()
     {
         var log = CreateTestProbe();
         Sys.EventStream.Subscribe(log, typeof(Warning));

@@ -43,7 +43,7 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
     }
 
     [Fact]
-    public async Task A_link_drops_the_results_of_another_process_of_its_node_and_names_them()
+    public async Task A_link_drops_and_logs_results_from_another_process_of_its_node()
     {
         var (partition, executor, time) = (CreateTestProbe(), CreateTestProbe(), clock);
         var node = new NodeInfo("n1", Self, System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty);

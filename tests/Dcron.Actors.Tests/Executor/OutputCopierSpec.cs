@@ -24,7 +24,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Leaves_alone_what_is_to_go_nowhere_else()
+    public async Task Leaves_the_result_unchanged_without_copy_destinations()
     {
         var ended = Ended("hallo");
         Assert.Equal(ended, await CopyAsync(ended));
@@ -33,7 +33,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     [Theory]
     [InlineData(true, "hallo ü")]
     [InlineData(false, "<path>")]
-    public async Task Writes_a_file_for_each_attempt_in_a_folder_that_it_makes(bool inHistory, string kept)
+    public async Task Creates_the_directory_and_writes_one_file_per_attempt(bool inHistory, string kept)
     {
         var logs = Path.Combine(folder, "a", "b");
         var ended = await CopyAsync(Ended("hallo ü", new OutputCopy(OutputPlace.File, logs, inHistory)));
@@ -43,7 +43,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Writes_of_an_answer_only_the_body_where_a_job_wants_it_so()
+    public async Task Writes_only_the_HTTP_response_body_when_configured()
     {
         var copy = new OutputCopy(OutputPlace.File, folder) { BodyOnly = true };
         var ended = await CopyAsync(Ended("HTTP/1.1 200 OK\n\nwell", copy) with { ExitCode = 200 });
@@ -53,7 +53,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Writes_a_message_a_line_to_syslog()
+    public async Task Writes_one_syslog_message_per_line()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such sockets.");
         using var service = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
@@ -65,7 +65,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Writes_to_the_log_of_the_node_as_loud_as_the_attempt_ended()
+    public async Task Writes_to_the_node_log_at_a_level_matching_the_outcome()
     {
         var copy = new OutputCopy(OutputPlace.Log, null, InHistory: false);
         await EventFilter.Info(contains: "hallo").ExpectOneAsync(() => CopyAsync(Ended("hallo", copy)));
@@ -73,7 +73,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Keeps_in_the_history_what_cannot_be_copied_and_says_why()
+    public async Task Keeps_the_output_in_the_history_with_the_reason_when_copying_fails()
     {
         await System.IO.File.WriteAllTextAsync(Path.Combine(folder, "taken"), "");
         var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false), new OutputCopy(OutputPlace.File, Path.Combine(folder, "taken"), InHistory: false)));
@@ -82,7 +82,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Keeps_in_the_history_what_the_level_of_the_log_leaves_out()
+    public async Task Keeps_the_output_in_the_history_when_the_log_level_filters_it()
     {
         Sys.EventStream.SetLogLevel(LogLevel.ErrorLevel);
         var quiet = Logging.GetLogger(Sys.EventStream, this); // a logger keeps its initial level
@@ -92,7 +92,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     }
 
     [Fact]
-    public async Task Waits_for_no_copy_when_the_node_stops()
+    public async Task Does_not_wait_for_copies_during_shutdown()
     {
         var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.File, folder, InHistory: false)), hurry: new CancellationToken(canceled: true));
 

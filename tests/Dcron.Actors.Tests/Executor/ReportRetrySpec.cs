@@ -9,7 +9,7 @@ public sealed class ReportRetrySpec
     private readonly ReportRetry repetition = new();
 
     [Fact]
-    public void Repeats_only_what_is_old_and_not_too_early()
+    public void Resends_only_old_results_and_only_after_the_first_delay()
     {
         repetition.Restart(Start);
 
@@ -18,7 +18,7 @@ public sealed class ReportRetrySpec
     }
 
     [Fact]
-    public void Waits_twice_as_long_after_each_repetition_but_never_longer_than_the_longest()
+    public void Doubles_the_delay_after_each_resend_up_to_the_maximum()
     {
         repetition.Restart(Start);
         var now = Start + ReportRetry.First;
@@ -36,7 +36,7 @@ public sealed class ReportRetrySpec
     }
 
     [Fact]
-    public void Is_prompt_again_once_nothing_was_left_to_repeat()
+    public void Resets_the_delay_when_nothing_is_left_to_resend()
     {
         repetition.Restart(Start);
         repetition.Done(any: true, Start);

@@ -15,14 +15,14 @@ public sealed class RoundTripsSpec
     public RoundTripsSpec() => trips = new RoundTrips(clock);
 
     [Fact]
-    public void Knows_nothing_of_a_node_that_never_answered()
+    public void Has_no_round_trip_time_for_a_node_that_never_replied()
     {
         trips.Note(Other, 9_990);
         Assert.Null(trips.ShortestTo(One));
     }
 
     [Fact]
-    public void Tells_the_shortest_of_the_last_few_and_rounds_up()
+    public void Returns_the_shortest_recent_round_trip_rounded_up()
     {
         trips.Note(One, 9_700);
         trips.Note(One, 9_998);
@@ -31,7 +31,7 @@ public sealed class RoundTripsSpec
     }
 
     [Fact]
-    public void Forgets_what_the_other_side_no_longer_judges_by()
+    public void Forgets_samples_older_than_the_measurement_window()
     {
         trips.Note(One, 9_998);
         clock.Milliseconds = 12_000;
@@ -47,7 +47,7 @@ public sealed class RoundTripsSpec
     [Theory]
     [InlineData(5_500)]
     [InlineData(10_001)]
-    public void Takes_no_answer_that_is_too_old_or_from_the_future(long asked)
+    public void Ignores_replies_that_are_too_old_or_from_the_future(long asked)
     {
         trips.Note(One, asked);
         Assert.Null(trips.ShortestTo(One));

@@ -13,7 +13,7 @@ public sealed class OrphansSpec
     private readonly TaskCompletionSource<OrphanEnded> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     [Fact]
-    public async Task Ends_what_still_runs_and_what_that_has_started_also_in_a_process_group_of_its_own()
+    public async Task Kills_an_orphan_and_its_children_in_other_process_groups()
     {
         using var work = Leader("trap '' TERM; set -m; sleep 1000 & echo $!; wait");
         var child = int.Parse((await work.StandardOutput.ReadLineAsync())!);
@@ -28,7 +28,7 @@ public sealed class OrphansSpec
 
     // The session leader dies of a broken pipe when the node dies, but its children keep running.
     [Fact]
-    public async Task Ends_what_is_left_of_work_whose_first_process_is_gone()
+    public async Task Kills_the_remaining_children_of_an_exited_session_leader()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere nobody knows what belongs to it");
         using var work = Leader("sleep 1000 & echo $!; read line");
@@ -47,7 +47,7 @@ public sealed class OrphansSpec
 
     // The node died after starting the process but before recording its PID.
     [Fact]
-    public async Task Finds_what_its_file_of_starts_does_not_name()
+    public async Task Finds_an_unrecorded_orphan_by_its_environment_variables()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere a process does not show its environment");
         var attempt = Attempt(null) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of("unnoted"), DateTimeOffset.UnixEpoch), "n1", 3) };
@@ -63,7 +63,7 @@ public sealed class OrphansSpec
     }
 
     [Fact]
-    public async Task Awaits_it_where_it_is_to_go_on()
+    public async Task The_wait_policy_lets_an_orphan_finish()
     {
         using var work = Leader("echo begun; read line");
         // By now the process is a session leader, so signals to the session reach it.
@@ -79,7 +79,7 @@ public sealed class OrphansSpec
 
     // As on a live node, a job's background processes are not waited for.
     [Fact]
-    public async Task Waits_for_the_first_process_only()
+    public async Task Waits_only_for_the_session_leader()
     {
         using var work = Leader("sleep 1000 & echo $!; read line");
         var child = int.Parse((await work.StandardOutput.ReadLineAsync())!);
@@ -95,7 +95,7 @@ public sealed class OrphansSpec
     }
 
     [Fact]
-    public async Task Ends_it_all_the_same_when_somebody_kills_the_attempt()
+    public async Task Killing_the_attempt_terminates_the_orphan_despite_the_wait_policy()
     {
         using var work = Leader("echo begun; read line");
         // By now the process is a session leader, so signals to the session reach it.
@@ -109,7 +109,7 @@ public sealed class OrphansSpec
     }
 
     [Fact]
-    public void Says_at_once_what_is_gone()
+    public void Returns_a_result_immediately_if_the_process_is_gone()
     {
         using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult);
 

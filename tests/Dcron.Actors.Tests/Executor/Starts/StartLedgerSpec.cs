@@ -31,7 +31,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void The_next_process_knows_what_had_started_and_what_had_ended()
+    public void The_next_process_recovers_unsettled_starts_and_results()
     {
         using var ledger = Open(First);
         ledger.Starting([Due("a"), Due("b"), Due("c")]);
@@ -47,7 +47,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void The_first_process_knows_of_none()
+    public void The_first_process_has_no_predecessors_or_attempts()
     {
         using var ledger = Open(First);
 
@@ -56,7 +56,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Knows_the_process_of_the_work_and_whether_it_still_runs()
+    public void Records_an_attempts_process_and_detects_whether_it_is_alive()
     {
         // Either program waits for input until it is killed.
         var program = OperatingSystem.IsWindows() ? "cmd.exe" : "cat";
@@ -74,7 +74,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void A_start_that_was_cut_off_while_it_was_written_did_not_happen()
+    public void Ignores_a_partially_written_start_record()
     {
         using (var ledger = Open(First)) ledger.Starting([Due("a")]);
         System.IO.File.AppendAllText(File, "S\tb.20261124T120000Z/n1/1\t17");
@@ -83,7 +83,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Concludes_nothing_from_before_the_machine_was_started()
+    public void Discards_records_from_an_earlier_boot()
     {
         using (var ledger = Open(First)) ledger.Starting([Due("a")]);
         using (var ledger = Open(Second, boot: "another")) Assert.Empty(ledger.Predecessors);
@@ -98,7 +98,7 @@ public sealed class StartLedgerSpec : IDisposable
     [InlineData("something else\n")]
     [InlineData("N\t7\tboot\nS\tnothing\t1\t1\t1\t1\t-\n")]
     [InlineData("N\t7\tboot\nS\ta.20261124T120000Z/n1/1\tnoon\t1\t1\t1\t-\n")]
-    public void Begins_anew_where_the_file_is_damaged_and_claims_to_know_nothing(string text)
+    public void Starts_empty_if_the_file_is_corrupt(string text)
     {
         System.IO.File.WriteAllText(File, text);
 
@@ -112,7 +112,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Keeps_a_second_process_of_the_node_out()
+    public void Locks_out_a_second_process_of_the_node()
     {
         using var ledger = Open(First);
 
@@ -122,7 +122,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Stays_small_while_what_it_holds_is_settled()
+    public void The_file_stays_small_as_attempts_are_settled()
     {
         using var ledger = Open(First);
         for (var i = 0; i < 40_000; i++)
@@ -140,7 +140,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Removes_a_file_that_can_no_longer_be_written_so_that_it_denies_no_start()
+    public void Deletes_an_unwritable_file_so_that_no_successor_trusts_it()
     {
         var disk = new MemoryStream();
         using var ledger = StartLedger.Open(File, First, "boot", NoLogger.Instance, _ => disk);
@@ -156,7 +156,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Lets_nothing_start_where_the_file_can_be_neither_written_nor_removed()
+    public void Blocks_starts_if_the_file_can_be_neither_written_nor_deleted()
     {
         var disk = new MemoryStream();
         using var ledger = StartLedger.Open(File, First, "boot", NoLogger.Instance, _ => disk);
@@ -171,7 +171,7 @@ public sealed class StartLedgerSpec : IDisposable
     }
 
     [Fact]
-    public void Moves_to_its_fallback_with_every_start_when_the_disk_fails_and_returns_after_the_repair()
+    public void Moves_all_starts_to_the_fallback_until_the_disk_is_repaired()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         var (disk, fallback) = (new MemoryStream(), new FallbackFolder(folder) { Parent = folder });
