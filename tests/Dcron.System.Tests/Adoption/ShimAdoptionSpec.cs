@@ -15,7 +15,7 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>What a real shim does while its node is away, and what it tells the node's next process.</summary>
+/// <summary>Tests a real shim while its node is down, and adoption by the node's next process.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShimAdoptionSpec : IAsyncDisposable
 {
@@ -203,7 +203,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         foreach (var file in files) File.Delete(file);
         foreach (var file in files.Where((_, i) => i % 2 == 0)) await File.WriteAllTextAsync(file, "another release", Encoding.ASCII, CancellationToken.None);
 
-        // Each of these needs code that the warm-up has not run.
+        // These options need code that the warm-up has not loaded.
         var rich = new ShellWork
         {
             Command = $"{Gates.Begin("one")}; {Gates.Wait("one")}; (printf '\\200 '; cat) >&2", Stdin = "${secret:token}\n",
@@ -275,7 +275,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         Assert.False(Directory.Exists(machine.Options.SocketFolder));
     }
 
-    // As in a package, where the runtime is among the program's files. Hard links, where the file system allows them, save 100 MB of copying.
+    // Bundles the runtime with the program, as a package does. Hard links, where possible, avoid copying 100 MB.
     private static async Task<string[]> InstallAsync(string folder)
     {
         const string script = """

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>What one process of a node does with shims, without Akka. It enforces no timeout itself.</summary>
+/// <summary>Simulates a node process as the client of its shims, without Akka. It enforces no timeouts.</summary>
 internal sealed class ShimClient : IBootClock
 {
     public const string Node = "n1";
@@ -38,12 +38,12 @@ internal sealed class ShimClient : IBootClock
     /// <summary>Drives the pings and the attach timeout, so that a slow machine cannot make a shim look frozen.</summary>
     public FakeTimeProvider Clock { get; } = new();
 
-    /// <summary>How old its messages look to a shim, which counts the fence from the last one.</summary>
+    /// <summary>How far its messages are backdated. The shim counts the fence deadline from the last message.</summary>
     public TimeSpan Lag { get; set; }
 
     public ConcurrentQueue<string> Warnings { get; } = [];
 
-    /// <summary>By job name.</summary>
+    /// <summary>Adopted commands by job name.</summary>
     public Dictionary<string, ShimCommand> Adopted { get; private set; } = [];
 
     long IBootClock.Milliseconds => bootClock.Milliseconds - (long)Lag.TotalMilliseconds;
@@ -51,7 +51,7 @@ internal sealed class ShimClient : IBootClock
     /// <summary>An adoptable attempt without timeout or fence. Its context is the job's name.</summary>
     public static Run RunOf(string job, ShellWork work)
     {
-        // A node whose shim has died searches the whole machine for its attempts, and must not find those of another test.
+        // After a shim dies, its node searches the whole machine for attempts, so IDs must be unique per test.
         var due = DueOfTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ => Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000)));
         var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), due), Node, 1);
         var attempt = new ArmedAttempt(id, Due, Trigger.Schedule, 1, work, null, TimeSpan.FromHours(1), HistoryPolicy.Default);
@@ -72,10 +72,10 @@ internal sealed class ShimClient : IBootClock
 
     public FollowedCommand Follow(string job) => new(RunOf(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
 
-    /// <summary>The orders have left the node. The shim need not have read them.</summary>
+    /// <summary>Waits until the start requests have been sent. The shim may not have read them yet.</summary>
     public Task UntilOrderedAsync(int commands) => Until.TrueAsync($"{commands} commands are ordered", () => Shims.Adoptable == commands);
 
-    /// <summary>To a shim it is the same as a crash: the connection ends.</summary>
+    /// <summary>Closes the connection, which a shim cannot distinguish from a crash.</summary>
     public Task CrashAsync() => Shims.DetachAsync().WaitAsync(Until.Patience, TimeProvider.System);
 
     public void Settle(params string[] jobs)

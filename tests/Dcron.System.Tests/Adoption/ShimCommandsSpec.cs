@@ -10,7 +10,7 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Every part of a command and of its result crosses the connection to a real shim. The supervisor's own specs have the details.</summary>
+/// <summary>Tests that every part of a command and its result passes through a real shim. The supervisor's specs cover the details.</summary>
 public sealed class ShimCommandsSpec : IAsyncDisposable
 {
     private readonly ShimMachine machine = new();
@@ -54,7 +54,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         Assert.Equal((Outcome.Succeeded, 3, ""), await node.Start(RunOf("listed", new ShellWork { Command = "exit 3", SuccessExitCodes = [3] })).ResultAsync());
         var signalled = await node.Start("signal", "kill -TERM $$").EndAsync();
         Assert.Equal((Outcome.Failed, null, "killed by SIGTERM"), (signalled.Outcome, signalled.ExitCode, signalled.Reason));
-        // Only the shim's attempt to start it can tell.
+        // This error only shows when the shim tries to start the process.
         var tooLong = await node.Start("long", "true " + new string('x', 4_000_000)).EndAsync();
         Assert.Equal((Outcome.Failed, null), (tooLong.Outcome, tooLong.ExitCode));
         Assert.Matches("^not started: .*longer than the system allows", tooLong.Reason);
@@ -74,14 +74,14 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     [Fact]
     public async Task A_command_enters_its_cgroup_with_the_nodes_limits()
     {
-        // A plain folder stands in for the cgroup.
+        // An ordinary directory simulates the cgroup.
         var cgroup = Directory.CreateDirectory(Gates.PathOf("cgroup")).FullName;
         await File.WriteAllTextAsync(Path.Combine(cgroup, "cgroup.controllers"), "cpu memory pids\n", TestContext.Current.CancellationToken);
         Gates.Open("cgroup/cgroup.procs");
         machine.Rules = machine.Rules with { Cgroup = cgroup, Limits = new AttemptLimits(64 << 20, 150, TimeSpan.Zero, 20_000) };
         var node = await machine.StartAsync();
 
-        // The folder of the probe is still there, because a plain folder with files cannot be removed.
+        // The probe's directory remains, because an ordinary directory cannot be removed while it has files.
         var enter = $"own=$(grep -lx $$ {cgroup}/attempt-*/cgroup.procs) && cd $(dirname $own)";
         var command = node.Start("limited", $"{enter} && grep -h . memory.max cpu.max pids.max");
 
@@ -102,7 +102,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     [Fact]
     public async Task A_command_inherits_neither_the_shims_socket_nor_its_pipes_nor_ignored_signals()
     {
-        // As if the runtime had a file open without close-on-exec just then.
+        // Simulates a file that the runtime has open without close-on-exec at launch.
         machine.Program = ["sh", "-c", "exec \"$@\" 7</dev/null", "sh", .. machine.Program];
         var node = await machine.StartAsync();
 
@@ -110,7 +110,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var signals = node.Start(RunOf("signals", new ShellWork { Arguments = ["grep", "SigIgn", "/proc/self/status"] }));
 
         Assert.Equal((Outcome.Succeeded, 0, "0\n1\n2\n"), await descriptors.ResultAsync());
-        // The two signals above 31 that glibc keeps for itself are of no concern.
+        // Ignore the two signals above 31 that glibc reserves.
         Assert.Equal(0, long.Parse((await signals.ResultAsync()).Output.Split('\t')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture) & int.MaxValue);
     }
 

@@ -7,7 +7,7 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A watched line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, which see a temporary /etc/pam.d in a private mount namespace.</summary>
+/// <summary>Runs a watched crontab line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, with a temporary /etc/pam.d in a private mount namespace.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShimCronSpec : IAsyncDisposable
 {
@@ -29,7 +29,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
         File.WriteAllText(Gates.PathOf("sendmail"), $"#!/bin/sh\ncat >'{Gates.PathOf("mail")}' && {Gates.Opens("mailed")}\n");
         File.SetUnixFileMode(Gates.PathOf("sendmail"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        // The wrapper's own PATH need not lead to dotnet.
+        // The wrapper's PATH may not contain dotnet.
         string[] TestProgram() => ["env", $"PATH={Environment.GetEnvironmentVariable("PATH")}", .. machine.Program];
     }
 

@@ -5,7 +5,7 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A real shim that is killed, frozen, told to end, or cannot start.</summary>
+/// <summary>Tests a real shim that is killed, frozen, terminated or unable to start.</summary>
 public sealed class ShimFailureSpec : IAsyncDisposable
 {
     private static readonly (Outcome, string) LostWithShim = (Outcome.Lost, "killed because the shim of node n1 ended while it ran");
@@ -258,7 +258,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         return holds();
     });
 
-    /// <summary>Also runs the command <c>next</c>, which is ordered after the shim froze.</summary>
+    /// <summary>Also runs the command <c>next</c>, which is requested after the shim froze.</summary>
     private async Task<(ShimClient Node, FollowedCommand Command)> FreezeUnderCommandAsync()
     {
         var node = await machine.StartAsync();

@@ -6,10 +6,7 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// A real shim ends commands that must not overlap when their node stays away. The grace is an hour: it runs out because the node's
-/// messages carry old times, and never because the machine is slow.
-/// </summary>
+/// <summary>Tests fencing: a real shim terminates commands that forbid overlap when their node stays down. The return grace is an hour, so it expires only through backdated messages, never because the machine is slow.</summary>
 public sealed class ShimFenceSpec : IAsyncDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
@@ -127,7 +124,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         return node.CrashAsync();
     }
 
-    // The shim has heard from this node just now, so it still starts them.
+    // The node confirms with the current time first, so the shim still starts its backdated commands.
     private async Task<ShimClient> StartWithOldOrdersAsync()
     {
         var node = await machine.StartAsync();

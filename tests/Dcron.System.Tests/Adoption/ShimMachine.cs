@@ -6,7 +6,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A data folder with real <c>dcrond shim</c> processes. The test process plays the node's processes, one after the other.</summary>
+/// <summary>A data directory with real <c>dcrond shim</c> processes. The test process simulates successive node processes.</summary>
 internal sealed class ShimMachine : IAsyncDisposable
 {
     private readonly List<ShimClient> clients = [];
@@ -23,7 +23,7 @@ internal sealed class ShimMachine : IAsyncDisposable
 
     public TestShims Shims { get; } = new();
 
-    /// <summary>For the next client, like the two below.</summary>
+    /// <summary>The shim's command line. Like the options and rules, it applies to the next client.</summary>
     public string[] Program { get; set; } = ["dotnet", TestNode.Program, ShimProgram.Verb];
 
     public ShimOptions Options { get; set; }
@@ -34,7 +34,7 @@ internal sealed class ShimMachine : IAsyncDisposable
 
     public void WriteSecret(string name, string value) => File.WriteAllText(Path.Combine(Rules.SecretsFolder, name), value);
 
-    /// <summary>A process of the node that has not attached yet.</summary>
+    /// <summary>Creates a simulated node process that has not attached yet.</summary>
     public ShimClient NewClient()
     {
         var options = Options with
@@ -45,7 +45,7 @@ internal sealed class ShimMachine : IAsyncDisposable
         return clients[^1];
     }
 
-    /// <summary>Also waits for its own shim, which could otherwise start after the test and create its folder again.</summary>
+    /// <summary>Starts a client and waits for its shim, which could otherwise start after the test and recreate the directory.</summary>
     public async Task<ShimClient> StartAsync()
     {
         var client = NewClient();

@@ -6,7 +6,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>One real node with <c>orphans = adopt</c>, through four processes. Starts are slow, so many jobs cross each gap.</summary>
+/// <summary>Takes one real node with <c>orphans = adopt</c> through three restarts. Startup is slow, so each restart tests many jobs.</summary>
 public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
 {
     private const string Secret = "correct-horse-battery";
@@ -21,7 +21,7 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc and setsid");
         gates = new Gates(Directory.CreateTempSubdirectory("dcron-adopt-").FullName);
-        // Longer than the address of a Unix socket.
+        // Longer than the maximum path of a Unix socket.
         data = gates.PathOf(new string('d', 110));
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(data, "secrets")).FullName, "token"), Secret);
         var ports = FreePorts.Next(2);
@@ -147,8 +147,7 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         Assert.False(gates.Runs("doomed"));
     }
 
-    // A full disk removes the ledger. The next process then cannot answer for its predecessor, so nobody would take the command's result.
-    // The scheduler keeps waiting, since the predecessor's other work may have started.
+    // A full disk removes the start ledger. The next process then cannot report for its predecessor, so the command's result has no recipient. The scheduler keeps waiting, because the predecessor's other work may have started.
     private async Task CrashWithoutStartLedgerAsync()
     {
         await KillProcessGroupAsync();

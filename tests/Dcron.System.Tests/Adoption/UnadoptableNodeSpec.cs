@@ -3,7 +3,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A real node with <c>orphans = adopt</c> whose shim cannot listen, because a file has the name of the sockets' folder.</summary>
+/// <summary>A real node with <c>orphans = adopt</c> whose shim cannot listen, because a file occupies the socket directory's path.</summary>
 public sealed class UnadoptableNodeSpec
 {
     [Fact]

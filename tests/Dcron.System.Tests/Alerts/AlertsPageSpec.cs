@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Alerts;
 [Collection(UiCollection.Name)]
 public sealed class AlertsPageSpec(UiCluster ui)
 {
-    /// <summary>Of the shared cluster.</summary>
+    /// <summary>Alert settings for the shared cluster.</summary>
     public const string Settings = """
         dcron.alerts {
           group-wait = 2s

@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>One bad night on three nodes, with the default grouping and rate limit, as the on-call engineer sees it.</summary>
+/// <summary>Several simultaneous incidents on three nodes, with the default grouping and rate limit, as the on-call engineer sees them.</summary>
 [Trait("tier", "release")]
 public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
 {
@@ -124,7 +124,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         await firing.GetByRole(AriaRole.Button, new() { Name = "Show all 100" }).ClickAsync();
         await Expect(firing.Locator(".told > li")).ToHaveCountAsync(100);
 
-        // It is among the oldest, which the full list does not reach.
+        // This alert is too old to be among the 100 that are listed.
         await page.Page.GetByLabel("Filter by job, node, kind or cause").FillAsync("export-0");
         await Expect(firing.Locator(".told > li")).ToHaveCountAsync(1);
         await Expect(firing).ToContainTextAsync("export-0 failed");
@@ -147,7 +147,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         await Until.TrueAsync("the workflow is healthy", async () => (await worker.Http.GetStringAsync("/api/badge?label=team%3Dsales")).Contains("4 ok"));
     }
 
-    /// <summary>The first mail with this text. NotificationSimulationSpec checks under fake time that it is sent within a minute.</summary>
+    /// <summary>Waits for the first mail with this text. NotificationSimulationSpec checks under fake time that it is sent within a minute.</summary>
     private async Task<MimeMessage> ReadAsync(string cause)
     {
         MimeMessage? Find() => mail.Taken.FirstOrDefault(one => one.TextBody!.Contains(cause, StringComparison.Ordinal));
@@ -163,7 +163,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         return await worker.GetAsync($"/api/jobs/{name}");
     });
 
-    // All jobs run on one node that survives, so that the kill loses none of them.
+    // All jobs run on a surviving node, so killing the scheduler loses none of them.
     private Task PutAsync(string name, string command, string? schedule, object? expect = null, string[]? after = null) => worker.PutJobAsync(name, new
     {
         schedule,

@@ -29,7 +29,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
         Assert.StartsWith("3 or more runs in a row were skipped", await CauseAsync("hung", "skipped"));
         Assert.Contains("2 of 2 failing", await node.Http.GetStringAsync("/api/badge"));
 
-        // A deadline is a whole minute.
+        // Deadlines have a resolution of one minute.
         var deadline = TimeZoneInfo.ConvertTimeBySystemTimeZoneId(TimeProvider.System.GetUtcNow().AddSeconds(80), Zone);
         await PutAsync("head", new { schedule = "* * * * * *", timezone = Zone, overlap = "skip", work = Shell(Hang) });
         await PutAsync("tail", new { after = new { jobs = "head".Split() }, expect = new { doneBy = $"{deadline:HH:mm}" }, work = Shell("true") });

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>Every view reads the same state of a job, on a real node. It is a process, because meters are shared within one.</summary>
+/// <summary>Tests that every view shows the same job health. The node is a separate process, because meters are shared within a process.</summary>
 public sealed class JobHealthSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-health-").FullName;

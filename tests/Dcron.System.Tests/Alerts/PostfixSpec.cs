@@ -79,7 +79,7 @@ public sealed class PostfixSpec : IDisposable
             virtual unix - n n - - virtual
             postlog unix-dgram n - n - 1 postlogd
             """);
-        // Postfix waits while its configuration files are new.
+        // Backdate the configuration files, because Postfix waits if they were just modified.
         await new Command("bash", "-ec", """
             mkdir -p data mail queue/{incoming,active,deferred,bounce,defer,flush,hold,trace,corrupt,private,public,pid,maildrop}
             chmod -R a+rX .; chown daemon data queue/*; chown root queue/pid; chown 65534 mail; touch -d '1 min ago' *.cf

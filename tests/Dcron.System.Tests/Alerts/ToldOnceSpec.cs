@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>Three nodes with one webhook, through an outage, a takeover and a restart. The other settings only shorten what is waited for.</summary>
+/// <summary>Takes three nodes with one webhook through an outage, a failover and a restart. The other settings only shorten waits.</summary>
 public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private readonly WebhookReceiver hook = new();
@@ -37,7 +37,7 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await DeliveredAsync("Node n1 is down");
         await RunAsync("exit 3");
 
-        // The recovery is still owed when the whole cluster ends.
+        // Keep the recovery notification pending until the whole cluster stops.
         for (var i = 0; i < 1000; i++) hook.Answers.Enqueue(503);
         await RunAsync("true");
         await nodes[1].Process.TerminateAsync();

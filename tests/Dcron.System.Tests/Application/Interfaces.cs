@@ -12,11 +12,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.SystemTests.Application;
 
-/// <summary>One request of one interface. It gives the whole answer as text.</summary>
-/// <param name="Door">As the audit names the interface.</param>
+/// <summary>A request through one interface, which returns the whole response as text.</summary>
+/// <param name="Door">The interface's name in the audit log.</param>
 internal sealed record InterfaceCall(string Door, Func<AskingCluster, string, JobId, Task<string>> SendAsync);
 
-/// <summary>The four interfaces. In requests, <c>JOB</c> stands for the job's name, and single quotes in bodies for double quotes.</summary>
+/// <summary>Builds requests for the four interfaces. <c>JOB</c> is replaced with the job's name, and single quotes in bodies with double quotes.</summary>
 internal static class Interfaces
 {
     public static InterfaceCall Native(string request, string? body = null) => Http("api", request, body?.Replace('\'', '"'));
@@ -25,7 +25,7 @@ internal static class Interfaces
 
     public static InterfaceCall Pbm(string line) => Http("ops", "POST /api/ops", JsonSerializer.Serialize(new { line }));
 
-    /// <summary>Calls what a page calls, in a scope like that of a circuit. The page may have shown the job before it left the caller's labels.</summary>
+    /// <summary>Calls a UI service in a scope like a Blazor circuit's. The job is read without authorization, because a page may have loaded it before its labels changed.</summary>
     public static InterfaceCall InPage<TService>(Func<TService, JobView, Task<string>> act)
         where TService : notnull => new("ui", async (cluster, token, job) =>
     {
