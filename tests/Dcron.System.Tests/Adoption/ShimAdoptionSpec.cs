@@ -28,7 +28,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(120)]
-    public async Task A_successor_gets_the_true_exit_code_end_time_and_output_however_long_the_socket_path_is(int folderLength)
+    public async Task Adoption_preserves_exit_code_end_time_and_output_at_any_socket_path_length(int folderLength)
     {
         machine.Options = machine.Options with { SocketFolder = Gates.PathOf(new string('d', folderLength)) };
         var first = await machine.StartAsync();
@@ -63,7 +63,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Orders_that_the_shim_had_not_read_at_the_crash_start_once_and_are_all_adopted()
+    public async Task Commands_unread_by_the_shim_at_a_crash_start_once_and_are_adopted()
     {
         var first = await machine.StartAsync();
         await first.Start("probe", Gates.Begin("probe")).EndAsync();
@@ -85,7 +85,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_result_stays_unchanged_through_any_number_of_crashes_until_it_is_settled()
+    public async Task A_result_survives_repeated_node_crashes_until_it_is_acknowledged()
     {
         var node = await machine.StartAsync();
         await node.Start("settled", "true").EndAsync();
@@ -105,7 +105,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_gigabyte_of_output_without_a_node_blocks_nothing_and_a_reader_resumes_at_its_offset()
+    public async Task Huge_output_does_not_block_a_detached_shim_and_readers_resume_at_their_offset()
     {
         const long gigabyte = 1 << 30;
         var first = await machine.StartAsync();
@@ -125,7 +125,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_secret_that_is_split_by_the_crash_and_then_rotated_is_masked_and_half_read_input_goes_on()
+    public async Task Secret_masking_and_stdin_continue_across_a_crash_and_a_secret_rotation()
     {
         machine.WriteSecret("token", "first-half|second-half");
         var first = await machine.StartAsync();
@@ -147,7 +147,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Timeout_kill_grace_and_limits_need_no_node()
+    public async Task Enforces_timeout_kill_grace_and_limits_while_the_node_is_down()
     {
         machine.Rules = machine.Rules with { Limits = AttemptLimits.None with { CpuTime = TimeSpan.FromSeconds(1) } };
         var first = await machine.StartAsync();
@@ -170,7 +170,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_stop_keeps_its_reason_across_a_crash_and_a_successor_can_stop_and_kill()
+    public async Task Adopted_commands_can_be_stopped_or_killed_and_keep_their_stop_reason()
     {
         var first = await machine.StartAsync();
         var deaf = first.Start("deaf", Gates.IgnoringSigterm("deaf"));
@@ -243,7 +243,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_daemon_that_a_command_left_behind_may_write_without_a_node_and_the_shim_ends_with_it(bool adopts)
+    public async Task A_leftover_daemon_can_write_after_a_node_crash_and_the_shim_exits_with_it(bool adopts)
     {
         machine.Options = machine.Options with { Adopts = adopts };
         var node = await machine.StartAsync();
@@ -259,7 +259,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_adoption_a_command_may_print_after_the_crash_and_no_successor_gets_it()
+    public async Task Without_adoption_a_command_can_print_after_a_crash_but_is_not_adopted()
     {
         machine.Options = machine.Options with { Adopts = false };
         var first = await machine.StartAsync();

@@ -20,7 +20,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     public ValueTask DisposeAsync() => machine.DisposeAsync();
 
     [Fact]
-    public async Task A_command_gets_its_arguments_folder_environment_and_input_and_its_output_is_decoded_and_marked()
+    public async Task Passes_arguments_directory_environment_and_stdin_and_decodes_and_marks_output()
     {
         var node = await machine.StartAsync();
         var variables = ImmutableSortedDictionary<string, string>.Empty.Add("EMPTY", "").Add("TEXT", "ö=\n");
@@ -46,7 +46,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_failure_keeps_its_exit_code_its_signal_or_why_it_did_not_start()
+    public async Task A_failure_reports_its_exit_code_signal_or_launch_error()
     {
         var node = await machine.StartAsync();
 
@@ -62,7 +62,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_command_runs_as_its_user_who_may_open_its_streams()
+    public async Task A_command_runs_as_its_user_and_can_open_its_standard_streams()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         var node = await machine.StartAsync();
@@ -115,7 +115,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_shim_has_a_session_of_its_own_and_signals_meant_for_the_node_do_not_end_it()
+    public async Task A_shim_has_its_own_session_and_survives_signals_meant_for_the_node()
     {
         var node = await machine.StartAsync();
         var command = node.Start("job", Gates.Command("job"));

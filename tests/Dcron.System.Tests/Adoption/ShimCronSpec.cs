@@ -38,7 +38,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
     public ValueTask DisposeAsync() => machine.DisposeAsync();
 
     [Fact]
-    public async Task Mails_the_output_and_closes_the_session_while_the_node_is_away()
+    public async Task Mails_the_output_and_closes_the_PAM_session_while_the_node_is_down()
     {
         var first = await machine.StartAsync();
         first.Start(LineOf($"ulimit -Hv; {Gates.Command("job", exitCode: 3)}"));
@@ -55,7 +55,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_timeout_during_the_mail_does_not_change_the_outcome()
+    public async Task A_timeout_while_mailing_the_output_does_not_change_the_outcome()
     {
         await File.WriteAllTextAsync(Gates.PathOf("sendmail"), $"#!/bin/sh\n{Gates.Command("sendmail")}\n");
         var command = (await machine.StartAsync()).Start(LineOf("echo full; exit 3"));
@@ -69,7 +69,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Ends_the_orphan_of_a_killed_shim_and_closes_its_session()
+    public async Task Kills_the_orphan_of_a_killed_shim_and_closes_its_PAM_session()
     {
         var node = await machine.StartAsync();
         var run = LineOf(Gates.IgnoringSigterm("job"));

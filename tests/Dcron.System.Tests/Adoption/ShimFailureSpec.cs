@@ -52,7 +52,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task New_commands_leave_a_frozen_shim_which_is_killed_with_its_commands_after_a_minute()
+    public async Task A_frozen_shim_gets_no_new_commands_and_is_killed_after_a_minute()
     {
         var (node, command) = await FreezeUnderCommandAsync();
 
@@ -64,7 +64,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_shim_that_recovers_finishes_its_commands_starts_no_others_and_ends()
+    public async Task A_recovered_shim_finishes_its_commands_starts_no_others_and_exits()
     {
         var (node, command) = await FreezeUnderCommandAsync();
 
@@ -78,7 +78,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_successor_kills_a_frozen_shim_after_the_attach_timeout()
+    public async Task A_restarted_node_kills_a_frozen_shim_after_the_attach_timeout()
     {
         await CrashUnderCommandAsync();
         Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
@@ -97,7 +97,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_successor_removes_the_socket_of_a_dead_shim()
+    public async Task A_restarted_node_removes_the_socket_of_a_dead_shim()
     {
         await CrashUnderCommandAsync();
         var stale = Assert.Single(machine.Sockets);
@@ -112,7 +112,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_shim_that_is_terminated_without_a_node_ends_its_commands_and_itself()
+    public async Task Terminating_a_detached_shim_stops_it_and_its_commands()
     {
         await CrashUnderCommandAsync();
 
@@ -124,7 +124,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_released_shim_lets_its_commands_finish_and_then_ends()
+    public async Task A_released_shim_exits_after_its_commands_finish()
     {
         await CrashUnderCommandAsync();
 
@@ -136,7 +136,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_stray_sigterm_ends_nothing_while_the_node_is_attached()
+    public async Task A_shim_ignores_SIGTERM_while_the_node_is_attached()
     {
         var node = await machine.StartAsync();
         var command = node.Start("job", Gates.Command("job"));
@@ -153,7 +153,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_shim_whose_data_folder_is_deleted_lets_its_commands_finish_and_ends()
+    public async Task A_shim_whose_directory_is_deleted_exits_after_its_commands_finish()
     {
         await CrashUnderCommandAsync($"{Gates.Begin("job")}; {Gates.Wait("job")}; echo late && {Gates.Opens("finished")}");
 
@@ -181,7 +181,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task While_the_shim_cannot_start_commands_fail_with_the_cause_and_afterwards_they_run()
+    public async Task Commands_fail_with_the_cause_until_the_shim_can_start_again()
     {
         var guard = $"[ -e '{Gates.PathOf("repaired")}' ] && exec \"$@\"; echo 'The runtime is missing.' >&2; exit 1";
         machine.Program = ["sh", "-c", guard, "sh", .. machine.Program];
@@ -200,7 +200,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_shim_that_hangs_at_its_start_is_killed_and_a_stop_does_not_wait_for_that()
+    public async Task A_shim_that_hangs_at_startup_is_killed_and_delays_no_stop_request()
     {
         machine.Program = ["sh", "-c", $"{Gates.Begin("hung")}; {Gates.Wait("never")}"];
         var node = machine.NewClient();
@@ -227,7 +227,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_command_that_floods_its_output_does_not_keep_later_ones_from_reporting()
+    public async Task A_command_that_floods_its_output_does_not_block_other_output()
     {
         var node = await machine.StartAsync();
         var flood = node.Start("flood", $"{Gates.Begin("flood")}; exec yes");
@@ -241,7 +241,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_open_file_limit_of_the_shim_counts_when_it_is_the_lower_one()
+    public async Task Reports_the_open_file_limit_of_the_shim_if_it_is_lower()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
         machine.Program = ["/usr/bin/prlimit", "--nofile=300", .. machine.Program];

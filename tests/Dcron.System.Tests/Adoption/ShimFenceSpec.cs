@@ -27,7 +27,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         Assert.Equal((terminate, kill), (new Fence(grace).TerminateAfter, new Fence(grace).KillAfter));
 
     [Fact]
-    public async Task Ends_what_forbids_overlap_despite_its_kill_grace_and_lets_other_commands_run()
+    public async Task Fences_only_commands_that_forbid_overlap_and_ignores_their_kill_grace()
     {
         var first = await StartWithOldOrdersAsync();
         first.Start(Exclusive("polite", Gates.Command("polite")));
@@ -46,7 +46,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Ends_nothing_while_the_node_that_started_it_is_attached()
+    public async Task Does_not_fence_a_command_while_its_original_node_is_attached()
     {
         var node = await StartWithOldOrdersAsync();
         var command = node.Start(Exclusive("job", PrintsBetweenGates()));
@@ -58,7 +58,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_successor_that_attaches_and_pings_but_never_reaches_a_scheduler_does_not_lift_it()
+    public async Task A_restarted_node_that_reaches_no_scheduler_does_not_prevent_fencing()
     {
         var first = await StartWithOldOrdersAsync();
         first.Start(Exclusive("job", Gates.Command("job")));
@@ -75,7 +75,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_confirmed_successor_lifts_it_until_it_crashes_too()
+    public async Task A_restarted_and_confirmed_node_prevents_fencing_until_it_crashes_too()
     {
         var first = await StartWithOldOrdersAsync();
         first.Start(Exclusive("job", PrintsBetweenGates()));
@@ -94,7 +94,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_shim_that_was_frozen_beyond_the_grace_does_not_start_what_was_ordered_before()
+    public async Task A_shim_frozen_beyond_the_return_grace_does_not_start_pending_commands()
     {
         var first = await machine.StartAsync();
         await first.Start("probe", Gates.Begin("probe")).EndAsync();

@@ -20,7 +20,7 @@ public sealed class AlertsPageSpec(UiCluster ui)
     private const string Owner = "wages@example.org";
 
     [Fact]
-    public async Task An_owner_is_told_of_a_broken_chain_of_its_repair_and_of_what_was_expected()
+    public async Task Notifies_the_owner_of_a_failed_workflow_its_recovery_and_an_SLA_violation()
     {
         await PutAsync("wages-sum", "echo reading 812 rows; echo 'ERROR: column <tax_rate> does not exist'; exit 3", after: null);
         await PutAsync("wages-pay", "echo paid nobody", after: "wages-sum");

@@ -21,7 +21,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
     private string Repaired => Path.Combine(cluster.Directory, "repaired");
 
     [Fact]
-    public async Task Each_problem_arrives_with_its_cause_no_view_is_green_and_the_mail_leads_to_the_repair()
+    public async Task Incidents_are_emailed_with_their_cause_shown_in_every_view_and_repairable()
     {
         var settings = $"{mail.Settings}\ndcron.alerts {{ email.to = [\"{OnCall}\"], node-grace = 10s }}";
         cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), settings, processes: 1);

@@ -16,7 +16,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     private string Hang => $"while [ -e {marker} ]; do sleep 0.2; done";
 
     [Fact]
-    public async Task A_hung_job_a_stack_trace_and_an_inherited_deadline_each_arrive_with_their_cause()
+    public async Task Alerts_state_the_cause_of_a_hang_an_exception_and_a_missed_deadline()
     {
         const string Zone = "Asia/Tokyo";
         const string Trace = "echo 'java.io.IOException: broken pipe'; seq -f '  at A.b(A.java:%g)' 50; exit 1";
@@ -37,7 +37,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_automatic_pause_fires_until_the_resume_and_a_restored_job_fires_again()
+    public async Task An_auto_pause_alert_fires_until_resume_and_a_restored_job_alerts_again()
     {
         await node.InitializeAsync();
         await PutAsync("guarded", new { schedule = "@manually", pauseAfterFailures = 1, work = Shell($"test ! -e {marker}") });
@@ -63,7 +63,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_channel_that_rejects_is_shown_as_failing_and_gets_the_alert_after_its_repair()
+    public async Task A_rejecting_channel_shows_as_failing_and_gets_the_alert_once_repaired()
     {
         await node.InitializeAsync();
         using var pager = new WebhookReceiver();
@@ -82,7 +82,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_silence_says_which_of_its_filters_match_nothing()
+    public async Task Creating_a_silence_warns_about_filters_that_match_nothing()
     {
         await node.InitializeAsync();
         await PutAsync("backup-db", new { schedule = "@manually", labels = new { team = "db" }, work = Shell("true") });

@@ -18,7 +18,7 @@ public sealed class JobHealthSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_a_channel_a_broken_SLA_shows_in_the_badge_the_report_the_status_and_the_metrics()
+    public async Task An_SLA_violation_shows_in_badge_report_status_and_metrics_without_a_channel()
     {
         await node.UntilReadyAsync();
         await PutAsync("hasty", "true", expect: new { runsAtLeast = "1h" });

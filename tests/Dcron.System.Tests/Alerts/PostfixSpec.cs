@@ -14,7 +14,7 @@ public sealed class PostfixSpec : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public async Task A_strict_Postfix_accepts_the_greeting_and_delivers_to_the_recipients_that_it_knows()
+    public async Task A_strict_Postfix_accepts_the_HELO_name_and_delivers_to_known_recipients()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/dpkg") && Environment.IsPrivilegedProcess, "needs root on Debian");
         await ConfigureAsync();

@@ -20,7 +20,7 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
     private HttpClient Http => nodes[2].Http;
 
     [Fact]
-    public async Task Each_trouble_and_its_end_is_told_once()
+    public async Task Notifies_once_of_each_incident_and_its_recovery()
     {
         var database = await postgres.CreateDatabaseAsync();
         for (var i = 1; i <= 3; i++) await StartAsync($"n{i}", database);
