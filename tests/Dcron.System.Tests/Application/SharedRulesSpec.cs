@@ -13,11 +13,11 @@ using static Dcron.SystemTests.Application.Interfaces;
 
 namespace Dcron.SystemTests.Application;
 
-/// <summary>Each rule through API, Dkron API, pbm and UI, with its dry runs. A row leaves out an interface only if that has no such request.</summary>
+/// <summary>Tests each rule through the API, Dkron API, pbm and UI, including dry runs. A row omits an interface only if it has no such request.</summary>
 [Collection(AskingCollection.Name)]
 public sealed class SharedRulesSpec(AskingCluster cluster)
 {
-    // Callers who are not administrators are limited to the first.
+    // Callers other than administrators are limited to their own team.
     private const string Own = "blue", Other = "red";
     private const string NotFound = "^404|Job '[^']+' does not exist|it has been deleted";
 
@@ -28,7 +28,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         InPage<JobService>((jobs, job) => RefusalsAsync(jobs.RunAll([job.Definition.Name], ""))),
     ];
 
-    // Where a refusal has two wordings, the second is that of /v1, which keeps its released texts.
+    // Where a pattern has two wordings, the second is for /v1, which keeps its released messages.
     private static readonly Dictionary<string, Rule> Rules = new()
     {
         ["a viewer runs no job"] = new(Role.Viewer, Own, "may not run", Runs),
@@ -130,7 +130,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
             await cluster.DoAsync($"POST /api/jobs/{job}/resume");
         }
 
-        // The other two are dry runs.
+        // The other two of the six calls are dry runs.
         Assert.Equal(4, pauses);
     }
 
@@ -234,19 +234,19 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
             .Select(one => $"{one.GetProperty("door")} {one.GetProperty("action")} {one.GetProperty("outcome")} {one.GetProperty("detail")}"),
     ];
 
-    // Denials are recorded without waiting.
+    // Denials are recorded asynchronously.
     private Task AuditedAsync(string thing, string part) => Until.TrueAsync(
         $"the audit of {thing} has '{part}'",
         async () => (await AuditAsync(thing)).Exists(entry => entry.Contains(part, StringComparison.Ordinal)));
 
-    /// <param name="Team">Of the job on which it is tried.</param>
-    /// <param name="Refusal">A pattern that every answer matches.</param>
+    /// <param name="Team">The team that owns the target job.</param>
+    /// <param name="Refusal">A pattern that every response must match.</param>
     private sealed record Rule(Role Role, string Team, string Refusal, InterfaceCall[] Calls)
     {
-        /// <summary>The action that the audit records as denied for each interface; null: not checked.</summary>
+        /// <summary>The action that the audit log must record as denied for each interface. Null skips the check.</summary>
         public string? DeniedAs { get; init; }
 
-        /// <summary>What an administrator requests first.</summary>
+        /// <summary>Requests that an administrator sends before the test.</summary>
         public (string Request, string? Body)[] Setup { get; init; } = [];
     }
 }

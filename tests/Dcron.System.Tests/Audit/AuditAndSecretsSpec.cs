@@ -5,7 +5,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Audit;
 
-/// <summary>What a real node writes down, and what it never does.</summary>
+/// <summary>Tests what a real node records in its audit log, and that it never leaks secrets.</summary>
 public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<AuditedNode>
 {
     private TestNode Process => node.One.Process;
@@ -36,7 +36,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         Assert.Equal($"{AuditedNode.FromFile} {AuditedNode.FromVariable} {AuditedNode.FromFile}\n", File.ReadAllText(got));
         string[] secrets = [AuditedNode.FromFile, AuditedNode.FromVariable, Convert.ToBase64String(Encoding.UTF8.GetBytes(AuditedNode.FromFile)), node.Admin];
         Assert.Empty(from place in places from secret in secrets.Append("DCRON_SECRET_") where place.Value.Contains(secret) select (place.Key, secret));
-        // The search would have found it.
+        // Positive control: the searched text contains the secret references and masked values.
         Assert.All([Stored("journal.db*"), Stored("audit.db*"), places["/api/jobs:export?full=true"]], text => Assert.Contains("${secret:api-key}", text));
         Assert.All([Stored("*.log"), places[$"/api/executions/{id}/output"]], text => Assert.Contains("*** *** ***\n***\n", text));
         Assert.All([places["/api/jobs"], places["/api/jobs/dump"]], text => Assert.Contains("can read ${secret:api-key} with ps", text));
@@ -178,7 +178,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
 
     private static string Of(JsonElement entry, params string[] members) => string.Join(' ', members.Select(entry.GetProperty));
 
-    // By cat: the node holds some of these files locked against other programs of .NET.
+    // Uses cat, because the node locks some of these files against other .NET programs.
     private string Stored(string pattern)
     {
         var files = Directory.GetFiles(node.Data, pattern, SearchOption.AllDirectories).Except([Path.Combine(node.Data, "secrets", "db")]);

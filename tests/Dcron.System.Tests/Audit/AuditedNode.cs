@@ -6,7 +6,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Audit;
 
-/// <summary>One real node that asks who is calling, logs all it can, and has rules and two secrets.</summary>
+/// <summary>A real node with required authentication, debug logging, executor restrictions and two secrets.</summary>
 public sealed class AuditedNode : IAsyncLifetime
 {
     public const string FromFile = "pelican-4711-Quartz", FromVariable = "walrus-0815-Topaz";
@@ -17,7 +17,7 @@ public sealed class AuditedNode : IAsyncLifetime
 
     public string Data => Path.Combine(One.Directory, "data");
 
-    /// <summary>Nothing listens there. The node's <c>no_proxy</c> exempts 127.0.0.1, but not 127.0.0.2.</summary>
+    /// <summary>A proxy address where nothing listens. The node's <c>no_proxy</c> exempts 127.0.0.1, but not 127.0.0.2.</summary>
     public string Proxy { get; } = $"127.0.0.1:{FreePorts.Next()}";
 
     public string Admin { get; private set; } = "";
@@ -41,7 +41,7 @@ public sealed class AuditedNode : IAsyncLifetime
         return (int)answer.StatusCode;
     }
 
-    /// <summary>What <c>dcron</c> prints, which has to succeed.</summary>
+    /// <summary>Runs <c>dcron</c>, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> DcronAsync(string token, params string[] arguments)
     {
         var run = await CliRun.OfAsync(arguments, "", One.Process.Http.BaseAddress!.ToString(), CliRun.With(("DCRON_TOKEN", token)));
@@ -49,7 +49,7 @@ public sealed class AuditedNode : IAsyncLifetime
         return run.Out.Trim();
     }
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Returns the matching audit entries, oldest first.</summary>
     public async Task<List<JsonElement>> AuditAsync(params string[] filters) =>
     [
         .. (await DcronAsync(Admin, ["audit", "--export", "jsonl", .. filters]))

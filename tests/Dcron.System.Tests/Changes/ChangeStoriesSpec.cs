@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Changes;
 [Collection(UiCollection.Name)]
 public sealed class ChangeStoriesSpec(UiCluster ui)
 {
-    // Far from now, so that no job of these stories is due while they are told.
+    // Six hours ahead, so that no job becomes due during these tests.
     private readonly DateTimeOffset hour = DateTimeOffset.FromUnixTimeSeconds((TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() / 3600 + 6) * 3600);
 
     private TestNode Node => ui.Cluster.Nodes[0];
@@ -125,7 +125,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await page.UntilSaysAsync("10 jobs reverted");
         Assert.Equal(Schedule, await ScheduleAsync("crowd-9"));
 
-        // Other stories look for their jobs among the first of the list.
+        // Clean up, because other tests expect their jobs near the top of the list.
         for (var i = 0; i < 10; i++) (await Node.Http.DeleteAsync($"/api/jobs/crowd-{i}")).EnsureSuccessStatusCode();
     }
 
@@ -146,7 +146,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         (await Node.Http.DeleteAsync("/api/calendars/year-end")).EnsureSuccessStatusCode();
     }
 
-    // The heading gets the focus some time after the address changes. A key that is pressed meanwhile can miss its button.
+    // The heading gets the focus shortly after the URL changes. A key press before that can miss its button.
     private static async Task UntilNavigatedAsync(UiPage page, string address, string heading)
     {
         await page.UntilAtAsync(address);

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Channels;
 
-/// <summary>A node of its own, because the first channel needs a cluster that has none.</summary>
+/// <summary>Uses its own node, because the test needs a cluster without channels.</summary>
 public sealed class ChannelsPageSpec
 {
     [Fact]
@@ -52,7 +52,7 @@ public sealed class ChannelsPageSpec
         await Assertions.Expect(page.Named(AriaRole.Textbox, "URL")).ToHaveValueAsync("");
         Assert.DoesNotContain("hush", await page.Page.ContentAsync());
 
-        // With the stored URL.
+        // The next test message uses the stored URL.
         await page.Page.GetByText("Routing and timing").ClickAsync();
         await FillAsync(page, ("Jobs", "pay*"));
         await page.Named(AriaRole.Checkbox, "failed").CheckAsync();

@@ -61,7 +61,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush");
         var second = await JoinAsync("n2", database, $"akka.remote.dot-netty.tcp.port={seed}");
         var api = await JoinAsync("n3", database, "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{seed}\"]");
-        // The answer waits for all nodes, and the credential is kept by a node that did not encrypt it.
+        // The response waits for all nodes. The credential must survive an update by a node that did not encrypt it.
         Assert.Equal("updated hook\n", await DcronAsync(api.Http, "channel set hook kinds=failed kinds=store-trouble kinds=no-scheduler"));
         for (var i = 0; i < 1000; i++) hook.Answers.Enqueue(503);
         await FailAsync(api.Http, "payroll");
@@ -137,7 +137,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         var files = string.Concat(Directory.GetFiles(data).Select(file => File.ReadAllText(file, Encoding.Latin1)));
         var pages = BackupText.Of(backup);
 
-        // A setting that is no credential shows that the search would find one.
+        // Positive control: the search finds a setting that is not a credential.
         Assert.Contains("own@example.org", File.ReadAllText(Path.Combine(data, "journal.db-wal"), Encoding.Latin1));
         Assert.Contains("own@example.org", pages);
         Assert.All(new[] { files, pages, log }, text => Assert.False(text.Contains("hush-") || text.Contains(key)));

@@ -9,7 +9,7 @@ using Dcron.SystemTests.Application;
 
 namespace Dcron.SystemTests.Cli;
 
-/// <summary>Imports of a crontab that changes over time, into real nodes. Each test has its own word in its commands and names.</summary>
+/// <summary>Tests repeated imports of a changing crontab into real nodes. Each test puts a unique word in its commands and names.</summary>
 [Collection(AskingCollection.Name)]
 public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
 {
@@ -144,7 +144,7 @@ public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
     [Fact]
     public async Task A_job_without_a_source_is_pruned_only_after_adopt()
     {
-        // As release 0.2.0 imported it, or as somebody wrote it by hand.
+        // A job without a source, as imported by release 0.2.0 or created manually.
         await cluster.DoAsync($"PUT /api/jobs/{word}", Dcron.Core.Documents.JobDocument.ToJson(CrontabReader.Read(Named("old"), new()).Jobs[0].Definition));
 
         var run = await DoAsync($"- --source {word}", input: Named("old"));

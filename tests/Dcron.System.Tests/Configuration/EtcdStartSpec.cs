@@ -12,7 +12,7 @@ using Grpc.Net.Client;
 
 namespace Dcron.SystemTests.Configuration;
 
-/// <summary>What a node says before it starts on an etcd, when that cannot be used or is described wrongly.</summary>
+/// <summary>Tests a node's etcd configuration, and its startup errors when etcd is unusable or misconfigured.</summary>
 public sealed class EtcdStartSpec : IDisposable
 {
     private readonly Loading loading = new Loading().Config("etcd.conf").Set("dcron.cluster.alone=on");

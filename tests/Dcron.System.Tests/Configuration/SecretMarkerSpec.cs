@@ -64,7 +64,7 @@ public sealed class SecretMarkerSpec : IDisposable
     private void BreakSetting(InProcessNode node, string key, int turn)
     {
         var type = $"dcron.alerts.channels.ops.type = {(key.Contains("smtp", StringComparison.Ordinal) ? "email" : "http")}\n";
-        // Only a line that parses can depend on its value, so the others get one value in turn.
+        // The value only matters in lines that parse. The other lines get a single value, which rotates by key.
         var lines = Lines.SelectMany((line, index) => (index < 2 ? Values : [Values[turn % Values.Length]])
             .Select(value => line.Replace("K", key, StringComparison.Ordinal).Replace("V", JsonSerializer.Serialize(value), StringComparison.Ordinal)));
         foreach (var line in lines)
