@@ -94,7 +94,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Every_interface_refuses_alike(string name)
+    public async Task Every_interface_enforces_the_same_rules(string name)
     {
         var (rule, job) = (Rules[name], JobId.Of($"rule-{StableHash.Of(name):x}"));
         await cluster.DoAsync($"PUT /api/jobs/{job}", AskingCluster.Document(job.Value, rule.Team));
@@ -135,7 +135,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task The_audit_names_the_label_of_a_pause()
+    public async Task The_audit_log_records_the_label_of_a_pause()
     {
         var (id, token) = (PauseRule.IdOf(new JobLabel("team", "green")), await cluster.TokenAsync("rule-pauses", Role.Operator, Own));
         await cluster.DoAsync("POST /api/pauses", """{"label": "team=green"}""");
@@ -148,7 +148,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_parent_in_another_team_is_not_reported_missing_and_cannot_be_probed_for()
+    public async Task Another_teams_upstream_job_is_not_reported_missing_and_cannot_be_probed()
     {
         await cluster.DoAsync("PUT /api/jobs/rule-parent", AskingCluster.Document("rule-parent", Other));
         await cluster.DoAsync("PUT /api/jobs/rule-joined", Child("rule-parent", Own));
@@ -163,7 +163,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Only_an_editor_of_all_jobs_has_the_node_read_a_Dkron_and_the_password_stays_secret()
+    public async Task Dkron_import_requires_an_unrestricted_editor_and_hides_the_password()
     {
         await using var dkron = await FakeServer.StartAsync(_ => (401, "{}"));
         await cluster.DoAsync("PUT /api/jobs/rule-import", AskingCluster.Document("rule-import", Own));

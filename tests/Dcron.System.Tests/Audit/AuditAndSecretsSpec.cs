@@ -85,7 +85,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     [Theory]
     [InlineData("127.0.0.1", false)]
     [InlineData("127.0.0.2", true)]
-    public async Task Jobs_and_channels_follow_no_proxy_and_a_failure_names_the_proxy(string host, bool usesProxy)
+    public async Task Jobs_and_channels_honor_no_proxy_and_failures_name_the_proxy(string host, bool usesProxy)
     {
         using var receiver = new WebhookReceiver();
         var (name, url) = ($"proxy-{host[^1]}", $"{receiver.Address}".Replace("127.0.0.1", host, StringComparison.Ordinal));
@@ -110,7 +110,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     }
 
     [Fact]
-    public async Task What_the_node_forbids_does_not_run_for_an_administrator_and_is_not_tried_again()
+    public async Task A_forbidden_work_kind_fails_without_retry_even_for_an_administrator()
     {
         await Process.PutJobAsync("forbidden", new { schedule = "@manually", retry = new { attempts = 3 }, work = new { kind = "noop" } });
 
@@ -122,7 +122,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     }
 
     [Fact]
-    public async Task The_audit_tells_who_did_what_by_which_door_and_shows_each_what_is_theirs()
+    public async Task The_audit_log_records_caller_action_and_interface_and_is_filtered_by_permission()
     {
         await Process.PutJobAsync("site", Site("other", "typed-in-0"));
         await Process.PutJobAsync("site", Site("web", "typed-in-0"));
@@ -158,7 +158,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     }
 
     [Fact]
-    public async Task The_audit_has_calendars_pauses_and_nodes()
+    public async Task Audits_changes_to_calendars_pauses_and_nodes()
     {
         await node.SendAsync(node.Admin, "PUT", "/api/calendars/off", new { dates = (string[])["2030-01-01"] });
         await node.SendAsync(node.Admin, "DELETE", "/api/calendars/off");

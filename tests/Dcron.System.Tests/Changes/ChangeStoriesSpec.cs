@@ -16,7 +16,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     private string Schedule => $"0 {hour.Hour} * * *";
 
     [Fact]
-    public async Task Edits_what_a_search_finds_by_keys_and_undoes_all_but_what_another_has_changed()
+    public async Task Bulk_edits_by_keyboard_and_undo_skips_jobs_changed_since()
     {
         for (var i = 0; i < 5; i++) await PutAsync($"tally-{i}", "ledger");
         await PutAsync("tally-feed", "ledger", "@manually");
@@ -54,7 +54,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Shows_and_undoes_an_edit_a_pause_and_a_drain_and_keeps_a_deleted_job_whole()
+    public async Task Previews_and_undoes_an_edit_a_pause_a_deletion_and_a_drain()
     {
         await PutAsync("vat-return", "vat");
         await using var page = await ui.OpenAsync("jobs/vat-return/edit");
@@ -107,7 +107,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Spreads_a_marked_hour_and_takes_it_back()
+    public async Task Spreads_the_jobs_of_a_selected_hour_and_undoes_it()
     {
         for (var i = 0; i < 10; i++) await PutAsync($"crowd-{i}", "crowd");
         await using var page = await ui.OpenAsync("spread?label=story%3Dcrowd");
@@ -130,7 +130,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Shows_what_a_calendar_holds_back_and_undoes_its_deletion()
+    public async Task Previews_and_undoes_the_deletion_of_a_blackout_calendar()
     {
         await PutAsync("year-end", "freeze");
         var freeze = new { dates = new[] { $"{hour:yyyy-MM-dd}" }, blackout = true, appliesTo = new { labels = new { story = "freeze" } } };

@@ -60,7 +60,7 @@ public sealed class UndoAcrossNodesSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Two_nodes_undo_a_deletion_of_several_megabytes_once()
+    public async Task Concurrent_undos_on_two_nodes_restore_a_large_deletion_once()
     {
         const int count = 120;
         var token = await cluster.TokenAsync("undo-many", Role.Editor, "many");

@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Channels;
 public sealed class ChannelsPageSpec
 {
     [Fact]
-    public async Task The_first_alert_takes_one_form()
+    public async Task Sets_up_the_first_notification_channel_with_one_form()
     {
         var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-channel-page-"), FreePorts.Next(2));
         using var hook = new WebhookReceiver();

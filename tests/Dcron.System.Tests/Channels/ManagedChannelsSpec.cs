@@ -17,7 +17,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     private readonly List<IAsyncDisposable> started = [];
 
     [Fact]
-    public async Task A_channel_survives_a_crash_and_a_restore_and_its_credentials_are_nowhere_in_clear()
+    public async Task A_channel_survives_a_crash_and_a_restore_without_exposing_its_credentials()
     {
         await using var mail = new MailServer();
         var (first, second) = (Start(TestNode.AsProcess, "first", mail), Start(InProcessNode.Of, "second", mail));
@@ -54,7 +54,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     }
 
     [Fact]
-    public async Task Nodes_that_join_later_send_through_it_after_a_failover_and_without_store_or_scheduler()
+    public async Task New_nodes_use_a_channel_after_a_failover_and_without_store_or_scheduler()
     {
         var (database, seed) = (await postgres.CreateDatabaseAsync(), FreePorts.Next());
         var first = await JoinAsync("n1", database);
@@ -90,7 +90,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     }
 
     [Fact]
-    public async Task With_certificates_the_key_reaches_API_nodes_and_no_executor()
+    public async Task With_certificates_the_channel_key_reaches_API_nodes_but_not_executors()
     {
         TestMachine first = new("first"), api = new("api"), worker = new("worker");
         started.AddRange([worker, api, first]);
@@ -113,7 +113,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     }
 
     [Fact]
-    public async Task A_cluster_that_keeps_the_way_back_refuses_managed_channels_and_lists_those_in_files()
+    public async Task A_cluster_that_allows_rollback_rejects_managed_channels_but_lists_configured_ones()
     {
         await using var node = await OneNode.StartInProcessAsync([.. Quick, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"]);
 

@@ -21,7 +21,7 @@ public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public async Task The_job_of_a_changed_line_is_named_and_prune_moves_it_to_the_trash()
+    public async Task Reports_the_stale_job_of_a_changed_line_and_prune_deletes_it()
     {
         Write(Line("old") + Line("same"));
         await DoAsync($"{PathOf()} --tag host=db1");
@@ -41,7 +41,7 @@ public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task A_job_that_an_earlier_release_named_after_its_shell_is_neither_doubled_nor_pruned()
+    public async Task A_job_with_a_legacy_generated_name_is_neither_duplicated_nor_pruned()
     {
         var (old, added) = ($"0 0 29 2 * /bin/bash -l -c 'rake db:clean' {word} old\n", $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {word} new\n");
         var former = Dcron.Core.Crontabs.CrontabReader.Read(old, new()).Jobs[0].FormerName!.Value.Value;
@@ -142,7 +142,7 @@ public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task A_job_without_a_source_is_pruned_only_after_adopt()
+    public async Task A_job_without_a_source_is_pruned_only_after_it_is_adopted()
     {
         // A job without a source, as imported by release 0.2.0 or created manually.
         await cluster.DoAsync($"PUT /api/jobs/{word}", Dcron.Core.Documents.JobDocument.ToJson(CrontabReader.Read(Named("old"), new()).Jobs[0].Definition));

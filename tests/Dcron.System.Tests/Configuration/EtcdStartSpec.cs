@@ -30,7 +30,7 @@ public sealed class EtcdStartSpec : IDisposable
     }
 
     [Fact]
-    public void Keeps_the_history_elsewhere_where_it_is_told_so()
+    public void The_history_can_use_a_different_store_than_the_journal()
     {
         var config = loading.Set("dcron.history.store=sql", "dcron.history.provider=PostgreSQL.13", "dcron.postgresql.connection-string=Host=h").Load();
         Assert.Equal("Host=h", config.History!.ConnectionString);
@@ -43,7 +43,7 @@ public sealed class EtcdStartSpec : IDisposable
     }
 
     [Fact]
-    public void Compacts_etcd_also_where_only_the_history_is_in_it_unless_told_otherwise()
+    public void Compacts_etcd_by_default_even_if_it_only_holds_the_history()
     {
         const string key = "akka.persistence.etcd.compaction.interval";
         using var history = new Loading().Set("dcron.history.store=etcd");
@@ -57,7 +57,7 @@ public sealed class EtcdStartSpec : IDisposable
     [InlineData("akka.persistence.etcd.endpoint=http://h:1", "akka.persistence.etcd.endpoint is not a setting")]
     [InlineData("dcron.history.store=mysql", "expected one of auto, sql, etcd")]
     [InlineData("akka.persistence.snapshot-store.plugin=akka.persistence.snapshot-store.sql", "expected both in SQL or both in etcd")]
-    public void Refuses_what_is_wrong_in_words(string setting, string words) => Assert.Contains(loading.Set(setting).Problems(), p => p.Contains(words, StringComparison.Ordinal));
+    public void Rejects_invalid_settings_with_an_explanation(string setting, string words) => Assert.Contains(loading.Set(setting).Problems(), p => p.Contains(words, StringComparison.Ordinal));
 
     [Fact]
     public void Hides_the_password()
@@ -68,7 +68,7 @@ public sealed class EtcdStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Says_that_no_etcd_answers()
+    public async Task Reports_that_etcd_is_unreachable()
     {
         var refusal = await RefusalAsync(loading.Set("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "akka.persistence.etcd.deadline=2s", "akka.persistence.etcd.attempt-timeout=1s").Load());
         Assert.Contains("The journal in etcd cannot be used.", refusal.Message, StringComparison.Ordinal);
@@ -77,7 +77,7 @@ public sealed class EtcdStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Refuses_the_store_of_a_cluster_of_another_name_and_says_what_to_set()
+    public async Task Rejects_the_store_of_another_cluster_and_names_the_setting_to_change()
     {
         await using var etcd = await EtcdServers.StartAsync(1);
         var config = loading.Set(etcd.EndpointsSetting).Load();
@@ -98,7 +98,7 @@ public sealed class EtcdStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Says_that_the_password_is_wrong_without_repeating_it()
+    public async Task Reports_a_wrong_password_without_printing_it()
     {
         await using var etcd = await EtcdServers.StartAsync(1);
         using var channel = GrpcChannel.ForAddress(etcd.Endpoint);
@@ -118,7 +118,7 @@ public sealed class EtcdStartSpec : IDisposable
     }
 
     [Fact]
-    public async Task Says_that_etcd_is_full()
+    public async Task Reports_that_etcd_is_full()
     {
         await using var etcd = await EtcdServers.StartAsync(1, "--quota-backend-bytes=2000000");
         var config = loading.Set(etcd.EndpointsSetting).Load();

@@ -23,7 +23,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     [Theory]
     [InlineData("dcron.http.port", "HTTP")]
     [InlineData("akka.remote.dot-netty.tcp.port", "remoting")]
-    public void Name_the_port_that_is_in_use_and_the_key_to_change(string key, string what)
+    public void Reports_a_port_in_use_and_the_setting_to_change(string key, string what)
     {
         using var holder = new TcpListener(IPAddress.Loopback, 0);
         holder.Start();
@@ -38,7 +38,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task Create_the_data_folder_and_turn_on_write_ahead_logging()
+    public async Task Creates_the_data_directory_and_enables_write_ahead_logging()
     {
         var config = loading.Set($"dcron.data-dir={loading.Folder}/new/data").Load();
 
@@ -52,7 +52,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task Say_which_store_cannot_be_opened_and_where_it_is()
+    public async Task Reports_the_name_and_path_of_a_store_that_cannot_be_opened()
     {
         await File.WriteAllTextAsync(Path.Combine(loading.Folder, "journal.db"), string.Concat(Enumerable.Repeat("no database", 100)), TestContext.Current.CancellationToken);
         var config = loading.Set($"dcron.data-dir={loading.Folder}").Load();
@@ -65,7 +65,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task Refuse_a_database_whose_encoding_has_no_room_for_every_letter()
+    public async Task Rejects_a_new_database_whose_encoding_is_not_Unicode()
     {
         var server = await postgres.ServerAsync();
         await using (var connection = new NpgsqlConnection(server.ConnectionString()))
@@ -95,7 +95,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task Show_no_password_of_a_database_that_is_away()
+    public async Task Hides_the_password_of_an_unreachable_database()
     {
         var config = loading.Config("postgresql.conf")
             .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=127.0.0.1;Port=1;Username=u;Password=hunter2").Load();
@@ -107,7 +107,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task Leave_the_stores_alone_on_a_node_that_does_not_schedule()
+    public async Task Skips_the_store_check_without_the_scheduler_role()
     {
         var config = loading.Set("akka.cluster.roles=executor", $"dcron.data-dir={loading.Folder}/none").Load();
 
