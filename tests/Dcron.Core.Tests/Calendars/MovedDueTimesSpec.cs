@@ -6,7 +6,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Calendars;
 
-/// <summary>The due times of a job whose calendars move them, beside what moving each by itself gives.</summary>
+/// <summary>Compares the due times that calendars move with a naive reference implementation.</summary>
 public sealed class MovedDueTimesSpec
 {
     private static readonly Gen<string> Zone = Gen.OneOf("UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Africa/Casablanca", "America/Sao_Paulo", "Asia/Beirut");
@@ -84,7 +84,7 @@ public sealed class MovedDueTimesSpec
         Assert.Equal("calendar 'never': Tuesday", job.WhyExcluded(due!.Value));
     }
 
-    // Each due time by itself, by what TimeZoneInfo says of the zone.
+    // Reference implementation: moves each due time individually, using TimeZoneInfo.
     private static IEnumerable<DateTimeOffset> Moved(Schedule schedule, TimeZoneInfo zone, CalendarDefinition calendar, DateTimeOffset from, DateTimeOffset to)
     {
         for (var due = schedule.Next(from); due is { } at && at <= to; due = schedule.Next(at))
@@ -104,7 +104,7 @@ public sealed class MovedDueTimesSpec
 
     private static DateTimeOffset FirstShowing(TimeZoneInfo zone, DateTime local)
     {
-        // Minutes are fine enough: every change of these zones is on one.
+        // A coarse search is enough, because these zones change their offset only on whole minutes.
         var from = new DateTimeOffset(local, TimeSpan.Zero).AddHours(-15);
         var reached = false;
         for (var at = from; ; at = at.AddMinutes(15))

@@ -6,7 +6,7 @@ namespace Dcron.Core.Tests.Changes;
 
 public sealed class BulkPauseSpec
 {
-    // Seconds after noon; null: indefinitely.
+    // Pause end times are in seconds after noon. Null means indefinitely.
     [Theory]
     [InlineData(null, 8, true)]
     [InlineData(null, null, true)]

@@ -12,7 +12,7 @@ public sealed class FieldRevertSpec
 {
     private const string Shell = "'work': {'kind': 'shell', 'command': ";
 
-    // Each is a field with two values besides its default.
+    // Each function sets one field: 0 is its default, and 1 and 2 are other values.
     private static readonly Func<JobDefinition, int, JobDefinition>[] Fields =
     [
         (job, n) => job with { Description = n == 0 ? "" : $"text {n}" },

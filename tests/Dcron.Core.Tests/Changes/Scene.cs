@@ -9,12 +9,12 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Changes;
 
-/// <summary>Jobs on nodes a and b, ten minutes after noon. JSON is written with single quotes.</summary>
+/// <summary>Builds jobs on a cluster of nodes a and b, at 12:10. JSON is written with single quotes.</summary>
 internal static class Scene
 {
     public static readonly DateTimeOffset Now = new(2026, 11, 24, 12, 10, 0, TimeSpan.Zero);
 
-    /// <param name="when">A schedule, or <c>after a b</c>.</param>
+    /// <param name="when">A schedule, or <c>after a b</c> for a dependent job.</param>
     public static JobView Job(string name, string when, string more = "")
     {
         var time = when.Split(' ') is ["after", .. var parents] ? $"'after': {{'jobs': ['{string.Join("', '", parents)}']}}" : $"'schedule': '{when}'";

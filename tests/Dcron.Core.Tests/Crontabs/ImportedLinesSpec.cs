@@ -7,7 +7,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Crontabs;
 
-/// <summary>The same text, once imported and once watched as alice's crontab on web1.</summary>
+/// <summary>Compares an imported crontab line with the same line in alice's watched crontab on web1.</summary>
 public sealed class ImportedLinesSpec
 {
     private const string AlicesFile = "web1:/var/spool/cron/crontabs/alice";

@@ -33,7 +33,7 @@ public sealed class WatchedIdentitySpec
         Assert.Equal("backup-m05x9psqbf0k e0c4eb5ffaaff284efa7adb539054d65", $"{job.Name} {job.Crontab!.Digest}");
     }
 
-    // For each line after the edit: the line that it was before, or -1.
+    // The array gives each line's index before the edit, or -1 for a new line.
     [Theory]
     [InlineData("@daily a\n@daily b", "@daily c\n@daily b\n@hourly a", new[] { -1, 1, 0 })]
     [InlineData("@daily a\n@hourly a", "@hourly a", new[] { 1 })]
