@@ -26,7 +26,7 @@ public sealed class MovedDueTimesSpec
         });
 
     [Fact]
-    public void Are_those_of_the_schedule_each_moved_by_itself()
+    public void Moved_due_times_match_the_reference_implementation()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         Gen.Select(Text, Zone, Calendar, Day, Gen.Int[0, 86_399]).Seeded().Sample((text, zone, calendar, day, second) =>
@@ -44,7 +44,7 @@ public sealed class MovedDueTimesSpec
     }
 
     [Fact]
-    public void Are_increasing_and_on_no_excluded_day()
+    public void Moved_due_times_increase_and_avoid_excluded_days()
     {
         Gen.Select(Text, Zone, Calendar, Day).Seeded().Sample((text, zone, calendar, day) =>
         {
@@ -60,7 +60,7 @@ public sealed class MovedDueTimesSpec
     }
 
     [Fact]
-    public void Are_the_schedule_s_own_where_nothing_is_excluded()
+    public void Due_times_are_unchanged_when_nothing_is_excluded()
     {
         Gen.Select(Text, Zone, Day).Seeded().Sample((text, zone, day) =>
         {
@@ -73,7 +73,7 @@ public sealed class MovedDueTimesSpec
     }
 
     [Fact]
-    public void Stay_where_no_day_within_a_year_is_free()
+    public void A_due_time_is_not_moved_when_a_whole_year_is_excluded()
     {
         var calendar = new CalendarDefinition { Name = CalendarId.Of("never"), Weekly = [.. Enum.GetValues<DayOfWeek>()] };
         var job = (Sample.Job("0 9 * * *", "UTC") with { OnExcluded = OnExcluded.Next, Calendars = [calendar.Name] }).Bind(CalendarCatalogue.Of(1, [calendar]));

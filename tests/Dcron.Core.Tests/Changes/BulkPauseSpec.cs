@@ -14,7 +14,7 @@ public sealed class BulkPauseSpec
     [InlineData(60, 60, true)]
     [InlineData(8, 60, false)]
     [InlineData(8, null, false)]
-    public void Never_shortens_a_pause_or_replaces_the_reason_of_one_that_is_as_long(int? present, int? bulk, bool kept)
+    public void A_bulk_pause_replaces_only_a_shorter_pause(int? present, int? bulk, bool kept)
     {
         var story = Story.Of("@manually");
         story.Ask(new JobCommand.Pause(story.Job.Name, "destroys data") { Until = At(present) });
@@ -40,7 +40,7 @@ public sealed class BulkPauseSpec
     }
 
     [Fact]
-    public void A_job_stays_under_the_pause_of_all_jobs_when_a_shorter_bulk_pause_ends()
+    public void A_cluster_pause_still_applies_after_a_shorter_bulk_pause_ends()
     {
         var story = Story.Of("@manually");
         story.Follow(PauseRules.None.With(new PauseRule(null, "moving", "", Story.Noon, null)));

@@ -27,7 +27,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void The_latest_change_is_the_callers_own_newest_that_is_not_fully_undone()
+    public void The_latest_change_is_the_newest_own_change_not_fully_undone()
     {
         var (first, second) = (Update("first", Ada), Update("second", Ada, steps: 2));
         Apply(first, second, Update("theirs", Bob));
@@ -40,7 +40,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void A_repeated_update_adds_nothing_and_a_withdrawn_one_leaves_nothing()
+    public void Ignores_a_repeated_update_and_removes_a_withdrawn_one()
     {
         var update = Update("a", Ada, steps: 2);
         Apply(update, update);
@@ -51,7 +51,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void A_change_that_is_too_large_stays_the_latest_without_its_steps()
+    public void An_oversized_change_remains_the_latest_but_loses_its_steps()
     {
         Apply(Update("small", Ada));
         for (var i = 0; i < 10; i++) Apply(Update("large", Ada, bytes: 2 * 1024 * 1024));
@@ -61,7 +61,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void Steps_are_read_in_pages_also_after_a_snapshot()
+    public void Steps_are_paged_after_restoring_from_a_snapshot()
     {
         var update = Update("a", Ada, steps: 5000, bytes: 500);
         Apply(update);
@@ -76,7 +76,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void One_undo_holds_a_change_until_it_ends_or_its_node_is_silent()
+    public void An_undo_locks_a_change_until_it_finishes_or_its_lease_expires()
     {
         var update = Update("a", Ada);
         Apply(update, Claim("one"), Claim("two"));
@@ -94,7 +94,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void A_caller_neither_sees_nor_extends_a_change_of_wider_permissions()
+    public void A_caller_cannot_see_or_extend_a_change_made_with_wider_permissions()
     {
         var limited = Ada with { Labels = [new JobLabel("team", "web")] };
         Apply(Update("wide", Ada), Update("narrow", limited), Update("narrow", Ada), Update("narrow", limited with { Subject = "other" }));
@@ -106,7 +106,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void Arrival_decides_the_order_unless_an_update_was_delayed()
+    public void Changes_are_ordered_by_arrival_unless_an_update_was_delayed()
     {
         var delayed = Update("delayed", Ada);
         now += TimeSpan.FromSeconds(5);
@@ -118,7 +118,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void A_gap_marks_only_earlier_changes_and_old_changes_expire()
+    public void A_log_gap_flags_only_earlier_changes_and_old_changes_expire()
     {
         history.Apply(new ChangeEntry(1, now, [Update("before", Ada)], HasGap: true));
         now += ChangeHistory.MaxAge;

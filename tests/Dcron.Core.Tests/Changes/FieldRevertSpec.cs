@@ -44,7 +44,7 @@ public sealed class FieldRevertSpec
         Shell + "'a'}", Shell + "'b'}", Shell + "'b', 'environment': {'K': 'v'}}", Shell + "'a', 'environment': {'K': 'v'}}", null)]
     [InlineData(
         Shell + "'a', 'stdin': '1'}", Shell + "'b', 'stdin': '2'}", Shell + "'c', 'stdin': '2'}", Shell + "'c', 'stdin': '2'}", "work.command is kept")]
-    public void Reverts_the_fields_that_nobody_has_edited_since(string before, string after, string present, string expected, string? conflict)
+    public void Reverts_only_the_fields_that_were_not_edited_later(string before, string after, string present, string expected, string? conflict)
     {
         var reversal = Item(Put(Job(before), Job(after))).Revert(Job(present));
 
@@ -54,7 +54,7 @@ public sealed class FieldRevertSpec
     }
 
     [Fact]
-    public void Every_field_is_reverted_or_kept_on_its_own()
+    public void Each_field_is_reverted_or_kept_independently()
     {
         var values = Gen.Int[0, 2].Array[Fields.Length];
         Gen.Select(values, values, values).Seeded().Sample(
@@ -73,7 +73,7 @@ public sealed class FieldRevertSpec
     }
 
     [Fact]
-    public void Any_sequence_of_commands_in_one_change_is_reverted_to_its_start() =>
+    public void Reverting_any_sequence_of_commands_restores_the_initial_state() =>
         Gen.Int[0, 2].Array[Fields.Length].Select(Job).Null().Array[2, 6].Seeded().Sample(
             states =>
             {
@@ -88,7 +88,7 @@ public sealed class FieldRevertSpec
             iter: 1000);
 
     [Fact]
-    public void An_edit_stores_only_its_fields_and_a_creation_and_a_conflict_no_values()
+    public void Recorded_steps_and_conflicts_contain_no_unrelated_values()
     {
         var (first, second, third) = (Secret("one"), Secret("two"), Secret("three"));
 
@@ -99,7 +99,7 @@ public sealed class FieldRevertSpec
     }
 
     [Fact]
-    public void A_job_that_is_not_as_it_was_left_is_neither_deleted_nor_replaced_nor_recreated()
+    public void Revert_reports_a_conflict_for_a_job_edited_recreated_or_deleted_since()
     {
         var (job, other) = (Job(""), Job("'priority': 1"));
 
@@ -113,7 +113,7 @@ public sealed class FieldRevertSpec
     [InlineData(JobChange.Updated, 3, StepAction.Unknown)]
     [InlineData(JobChange.Created, 1, StepAction.Created)]
     [InlineData(JobChange.None, 2, null)]
-    public void The_reply_shows_whether_the_job_was_still_the_one_that_was_read(JobChange change, long revision, StepAction? recorded)
+    public void The_revision_in_the_reply_reveals_a_concurrent_edit(JobChange change, long revision, StepAction? recorded)
     {
         var (read, put) = (View(Job("")), new JobCommand.Put(Job("'priority': 1")));
 

@@ -25,7 +25,7 @@ public sealed class ForecastSpec
     [InlineData("0 12 * * *", "30 12 * * *", "", "Repeated 1/1, Moved 1/1")]
     [InlineData("30 12 * * *", "0 12 * * *", "", "Missed 1/1, Moved 1/1")]
     [InlineData("0 3 28 * *", "0 3 27 * *", "", "Later 0/1")]
-    public void Tells_what_an_edit_does(string before, string after, string more, string expected) =>
+    public void Forecasts_the_impact_of_an_edit(string before, string after, string more, string expected) =>
         Assert.Equal(expected, Told(With(Job("j", before), Job("other", before)), Proposal.Edit(Job("j", before), Job("j", after, more).Definition)));
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class ForecastSpec
     }
 
     [Fact]
-    public void Tells_who_loses_the_only_node_and_what_moves()
+    public void A_drain_forecast_lists_jobs_without_a_node_and_moved_runs()
     {
         var tied = Enumerable.Range(0, 6).Select(i => Job($"tied-{i}", "@daily", "'target': {'tags': {'host': 'a'}}"));
         var present = With([.. tied, Job("free", "@hourly"), Job("each", "@daily", "'target': {'nodes': 'all'}"), Job("report", "after tied-0")]);
@@ -53,7 +53,7 @@ public sealed class ForecastSpec
     }
 
     [Fact]
-    public void Follows_pauses_deletions_and_calendars_down_a_chain()
+    public void Pauses_deletions_and_calendars_propagate_to_dependent_jobs()
     {
         var first = Job("first", "@hourly", "'labels': {'team': 'x'}");
         var present = With(first, Job("second", "after first"), Job("third", "after second"), Job("apart", "@daily", "'ignoreBlackouts': true"));
@@ -71,7 +71,7 @@ public sealed class ForecastSpec
     }
 
     [Fact]
-    public void Sees_that_another_minute_breaks_a_join_and_survives_a_circle()
+    public void Detects_a_join_broken_by_a_new_minute_and_handles_dependency_cycles()
     {
         var left = Job("left", "@daily");
         var present = With(left, Job("right", "@daily"), Job("both", "after left right"));
@@ -81,7 +81,7 @@ public sealed class ForecastSpec
     }
 
     [Fact]
-    public void Counts_jobs_that_are_alike_once_and_says_what_it_could_not_count()
+    public void Evaluates_identical_schedules_once_and_reports_uncounted_jobs()
     {
         JobView[] jobs = [.. Enumerable.Range(0, 200).Select(i => Job($"j{i}", "* * * * *")), Job("often", "@every 1s")];
 

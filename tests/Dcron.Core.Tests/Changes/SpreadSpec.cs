@@ -13,7 +13,7 @@ public sealed class SpreadSpec
     [InlineData("0 2 * * *", "", 2, 0, 50)]
     [InlineData("@hourly", "", 2, 0, 50)]
     [InlineData("30 7 * * *", "'timezone': 'Asia/Kolkata'", 4, 30, 59)]
-    public void Evens_the_hour_by_known_run_times_and_draws_what_it_would_be(string schedule, string zone, int peak, int first, int last)
+    public void Spreads_jobs_over_the_hour_by_duration_and_predicts_the_load(string schedule, string zone, int peak, int first, int last)
     {
         JobView[] jobs = [.. Enumerable.Range(0, 12).Select(i => Taking(10, Job($"j{i}", schedule, zone)))];
 
@@ -29,7 +29,7 @@ public sealed class SpreadSpec
     }
 
     [Fact]
-    public void Goes_around_what_stays_and_says_why_it_does()
+    public void Plans_around_immovable_jobs_and_lists_them()
     {
         var spread = Of(
             [
@@ -44,7 +44,7 @@ public sealed class SpreadSpec
     }
 
     [Fact]
-    public void Holds_no_longer_once_a_job_has_been_due_also_one_of_two_hours_in_a_row()
+    public void A_plan_becomes_invalid_once_one_of_its_jobs_has_been_due()
     {
         var spread = Of([Job("a", "0 2,3 * * *"), Job("b", "0 2,3 * * *")], Two);
 
@@ -53,7 +53,7 @@ public sealed class SpreadSpec
     }
 
     [Fact]
-    public void Lets_no_job_run_twice_that_has_just_been_due()
+    public void Does_not_move_a_job_that_would_then_run_twice()
     {
         var spread = Of([Job("a", "0 12 * * *"), Job("b", "0 12 * * *")], Two.AddHours(10));
 

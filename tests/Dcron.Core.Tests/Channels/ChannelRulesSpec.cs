@@ -35,7 +35,7 @@ public sealed class ChannelRulesSpec
     }
 
     [Fact]
-    public void Credentials_open_only_with_their_key_for_their_channel_and_server()
+    public void Credentials_decrypt_only_with_the_same_key_channel_and_server()
     {
         var channel = Sealed(Mail);
         var flipped = Convert.FromBase64String(channel.Ciphertext);
@@ -81,7 +81,7 @@ public sealed class ChannelRulesSpec
         "url entered; headers removed; jobs = x", ChannelRules.Describe(Values(Hook), Values("type=http url=Z body=B jobs=x")));
 
     [Fact]
-    public void A_document_has_every_field_and_reads_back_as_it_was_written()
+    public void A_document_with_every_field_round_trips()
     {
         var values = ChannelField.NoValues.AddRange(ChannelField.All.Select(field => KeyValuePair.Create(
             field.Name, field.Kind switch { ChannelFieldKind.Flag => "off", ChannelFieldKind.Number => "7", ChannelFieldKind.Text => "ä", _ => "a\nb" })));

@@ -15,7 +15,7 @@ public sealed class CrontabMistakesSpec
     [InlineData("HOME=/hunter2 # remark\n@daily a", "inline comments are not supported")]
     [InlineData("0 0 9 * * 2-6 /opt/hunter2", "seems to have six")]
     [InlineData("0 15 2 * * sun * echo hunter2", "'15 2 * * sun'")]
-    public void The_watcher_the_check_and_the_import_warn_alike_and_the_line_runs(string text, string warning)
+    public void Watch_check_and_import_give_the_same_warning_and_keep_the_line(string text, string warning)
     {
         text += "\n";
         var (spool, container) = (new EditedCrontab().Read(text), new EditedCrontab(EditedCrontab.Standalone).Read(text));
@@ -38,7 +38,7 @@ public sealed class CrontabMistakesSpec
     [InlineData("0 3 * * * root /opt/hunter2", "the command starts with a user name", "remove it")]
     [InlineData("TZ=Asia/Tokyo\n0 3 * * * hunter2", "as in cron, TZ applies only to the commands", "CRON_TZ")]
     [InlineData("MAILFROM=Ada <hunter2@example.org>\n@daily a", "MAILFROM must be a plain address", "from root")]
-    public void The_check_names_the_cause_and_what_to_write(string text, string cause, string advice)
+    public void The_check_names_the_cause_and_the_fix(string text, string cause, string advice)
     {
         var message = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false)).Message;
 

@@ -23,7 +23,7 @@ public sealed class ImportedLinesSpec
     [InlineData("@reboot backup.sh")]
     [InlineData(@"@daily tar cf $(date +\%F).tar .%input")]
     [InlineData(@"@daily find . -name '*\\.log' -exec rm {} \\;")]
-    public void A_line_has_the_key_of_its_import(string text) =>
+    public void A_watched_line_and_its_import_have_the_same_key(string text) =>
         Assert.Equal(ImportedLines.KeyOf(Import(text, user: null)), ImportedLines.KeyOf(new EditedCrontab().Job(text)));
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class ImportedLinesSpec
     [InlineData("@daily", null, AlicesFile + " prefix=x", true, true, Duplication.Certain)]
     [InlineData("@reboot", "alice", AlicesFile, true, false, Duplication.Certain)]
     [InlineData("@reboot", "alice", AlicesFile, false, false, Duplication.OtherBoot)]
-    public void An_import_replaces_only_the_line_that_it_stands_for(
+    public void An_import_replaces_only_the_line_of_the_same_machine_and_account(
         string schedule, string? user, string source, bool isOnlyNode, bool hasOtherAccounts, Duplication expected)
     {
         var text = $"{schedule} ./backup.sh";

@@ -18,7 +18,7 @@ public sealed class WatchedIdentitySpec
     [InlineData("sleep $((RANDOM \\% 60)); . $HOME/.profile; python3.11 -m reports", "reports")]
     [InlineData("php /var/www/artisan schedule:run", "artisan-schedule-run")]
     [InlineData("true", "job")]
-    public void Names_a_line_after_its_real_program(string command, string slug) => Assert.Equal(slug, crontab.Names($"@daily {command}")[0][..^13]);
+    public void Names_a_line_after_its_main_program_ignoring_wrappers(string command, string slug) => Assert.Equal(slug, crontab.Names($"@daily {command}")[0][..^13]);
 
     [Theory]
     [InlineData("#Ansible: Nightly DB backup", "nightly-db-backup")]
@@ -27,7 +27,7 @@ public sealed class WatchedIdentitySpec
     public void Prefers_the_name_in_a_comment(string comment, string slug) => Assert.Equal(slug, crontab.Names($"{comment}\n@daily a")[0][..^13]);
 
     [Fact]
-    public void Names_and_digests_never_change()
+    public void Names_and_digests_are_stable_across_releases()
     {
         var job = crontab.Job($"{Once}0 3 * * * backup");
         Assert.Equal("backup-m05x9psqbf0k e0c4eb5ffaaff284efa7adb539054d65", $"{job.Name} {job.Crontab!.Digest}");
@@ -52,7 +52,7 @@ public sealed class WatchedIdentitySpec
     }
 
     [Fact]
-    public void Keeps_the_job_of_a_broken_line_but_not_of_one_that_is_removed_later()
+    public void A_broken_line_keeps_its_job_while_a_removed_line_is_forgotten()
     {
         var name = crontab.Names("@daily a 1\n@daily b")[0];
         crontab.Read("@daily a 2\n@daily b\n");
@@ -63,7 +63,7 @@ public sealed class WatchedIdentitySpec
     }
 
     [Fact]
-    public void A_once_line_is_equal_on_all_nodes_whatever_their_directory_variables_and_history()
+    public void A_once_line_has_the_same_identity_on_every_node()
     {
         var other = new EditedCrontab(EditedCrontab.OfAlice with { Node = "web2", Path = "/srv/alice" });
         other.Read($"{Once}H 0~23 * * * a old\n");
@@ -75,7 +75,7 @@ public sealed class WatchedIdentitySpec
     }
 
     [Fact]
-    public void Group_file_name_account_and_author_separate_once_lines()
+    public void Once_lines_differ_by_group_file_name_account_and_author()
     {
         var file = EditedCrontab.OfAlice;
         var users = new[] { file, file with { Group = "staging" }, file with { Path = "/bob" }, file with { Account = "bob" } };
@@ -95,7 +95,7 @@ public sealed class WatchedIdentitySpec
     }
 
     [Fact]
-    public void Joins_once_lines_that_differ_only_in_their_schedule()
+    public void Merges_once_lines_that_differ_only_in_their_schedule()
     {
         var job = crontab.Job($"{Once}0 9 * * * a\n{Once}0 3 * * * a");
         Assert.Equal("0 3 * * * | 0 9 * * *", job.Schedule.Text);

@@ -12,7 +12,7 @@ public sealed class WatchedReadingSpec
     private readonly EditedCrontab crontab = new();
 
     [Fact]
-    public void A_line_gets_exactly_the_variables_above_it_and_declares_none()
+    public void A_line_gets_the_variables_above_it_without_sending_them_to_the_cluster()
     {
         var file = EditedCrontab.OfSystem with { TimeZone = "Europe/Berlin", Pam = true, Sendmail = "/sendmail" };
         var reading = new EditedCrontab(file).Read("MAILTO=\"\"\nTZ=Asia/Tokyo\nSHELL=/bin/bash\nHOME=/srv\n0 3 * * * alice -ns -q cat%hunter2\nLATE=1\n");
@@ -64,7 +64,7 @@ public sealed class WatchedReadingSpec
     [InlineData("MAILTO=\n", "bad minute")]
     [InlineData("\r\n", "bad minute")]
     [InlineData("@daily hunter2", "missing newline before EOF")]
-    public void An_error_keeps_a_new_file_off_but_not_one_that_worked(string broken, string words)
+    public void An_error_disables_a_new_file_but_not_a_previously_valid_one(string broken, string words)
     {
         var text = $"@hourly good\n{broken}";
         Assert.True(crontab.Read(text) is { IsIgnored: true, Lines: [] });
@@ -82,7 +82,7 @@ public sealed class WatchedReadingSpec
     [Theory]
     [InlineData(998, false)]
     [InlineData(999, true)]
-    public void Has_crons_limit_for_commands(int bytes, bool isIgnored) =>
+    public void Enforces_the_command_length_limit_of_cron(int bytes, bool isIgnored) =>
         Assert.Equal(isIgnored, crontab.Read($"@daily {new string('x', bytes)}\n").IsIgnored);
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class WatchedReadingSpec
     }
 
     [Fact]
-    public void A_standalone_file_may_come_from_Windows_and_logs_its_output()
+    public void A_standalone_file_accepts_Windows_line_endings_and_logs_its_output()
     {
         var file = EditedCrontab.Standalone with { Pam = true, Sendmail = "/sendmail" };
         var reading = new EditedCrontab(file).Read("\uFEFFA=\r\n\r\nbroken\r\n0 0 L * * a");
@@ -163,7 +163,7 @@ public sealed class WatchedReadingSpec
     [InlineData("# dcron: label=team=billing; once", "label=team=billing once")]
     [InlineData("# dcron: label=a='x, y' label=b=#1", "label=a=\"x, y\" label=b=\"#1\"")]
     [InlineData("# dcron runs this once a day", "retries=0")]
-    public void A_directive_is_read_as_it_was_meant(string comment, string meant)
+    public void Accepts_common_spelling_variants_of_directives(string comment, string meant)
     {
         var reading = new EditedCrontab(EditedCrontab.OfSystem).Read($"{comment}\n@daily root a\n");
 
@@ -174,7 +174,7 @@ public sealed class WatchedReadingSpec
     }
 
     [Fact]
-    public void Further_exit_codes_count_as_success_when_watched_and_when_imported()
+    public void The_success_directive_adds_exit_codes_when_watched_and_when_imported()
     {
         const string text = "# dcron: success=1 success=24\n@daily a";
 
@@ -183,7 +183,7 @@ public sealed class WatchedReadingSpec
     }
 
     [Fact]
-    public void The_comments_of_a_disabled_line_do_not_pass_to_the_next() =>
+    public void The_comments_of_a_disabled_line_do_not_apply_to_the_next() =>
         Assert.Equal(new EditedCrontab().Names("@daily b"), crontab.Names("#Ansible: old\n# dcron: once\n#0 3 * * * a\n@daily b"));
 
     [Fact]
@@ -220,7 +220,7 @@ public sealed class WatchedReadingSpec
     [Theory]
     [InlineData(10)]
     [InlineData(990)]
-    public void Large_crontabs_crowd_out_neither_root_nor_small_ones(int commandLength)
+    public void Large_crontabs_do_not_displace_root_or_small_crontabs(int commandLength)
     {
         (string Account, int Count)[] sizes = [("a", 1001), ("b", 1000), ("small", 5), ("root", 800)];
         var files = sizes.Select(size =>

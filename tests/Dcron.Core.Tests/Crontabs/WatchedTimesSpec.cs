@@ -18,7 +18,7 @@ public sealed class WatchedTimesSpec
     [InlineData("*5 * * * *", "* * * * *", 1)]
     [InlineData("~ * * * *", "H * * * *", 0)]
     [InlineData("@every_second", "* * * * * *", 0)]
-    public void Keeps_the_meaning_that_cron_gives_a_schedule(string written, string schedule, int warnings)
+    public void Interprets_a_schedule_as_cron_does(string written, string schedule, int warnings)
     {
         var reading = crontab.Read($"{written} a\n");
         Assert.Equal((schedule, warnings), (Assert.Single(reading.Lines).Job.Schedule.Text, reading.Notes.Length));
@@ -30,7 +30,7 @@ public sealed class WatchedTimesSpec
     [InlineData("CRON_TZ=Asia/Tokyo\nCRON_TZ=\"\"", "Europe/Berlin")]
     [InlineData("CRON_TZ=Mars", "Europe/Berlin")]
     [InlineData("TZ=Asia/Tokyo", "Europe/Berlin")]
-    public void Only_CRON_TZ_moves_a_schedule(string variables, string? zone) => Assert.Equal(zone, crontab.Job($"{variables}\n@daily a").Schedule.TimeZone);
+    public void Only_CRON_TZ_changes_the_time_zone_of_a_schedule(string variables, string? zone) => Assert.Equal(zone, crontab.Job($"{variables}\n@daily a").Schedule.TimeZone);
 
     // Due times from 00:00 until 03:00 UTC. Berlin changes at 01:00 UTC: from 02:00 to 03:00 in spring, and back in autumn.
     [Theory]
@@ -44,7 +44,7 @@ public sealed class WatchedTimesSpec
     [InlineData("*/40,5 2 * * *", "", "00:00 00:05 00:40 01:00 01:05 01:40")]
     [InlineData("0-59/30 2 * * *", "01:00", "00:00 00:30")]
     [InlineData("15 */2 1 * 0", "02:15", "00:15 01:15")]
-    public void Follows_crons_daylight_saving_rules(string written, string spring, string autumn)
+    public void Follows_the_daylight_saving_rules_of_cron(string written, string spring, string autumn)
     {
         var schedule = crontab.Job($"{written} a").Schedule;
         Assert.Equal((spring, autumn), (TimesOn(3, 28), TimesOn(10, 31)));

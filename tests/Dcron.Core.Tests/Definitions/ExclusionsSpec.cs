@@ -17,7 +17,7 @@ public sealed class ExclusionsSpec
     [InlineData("2026-12-26T11:00:00Z", "calendar 'c': Saturday")]
     [InlineData("2027-01-01T11:00:00Z", "calendar 'c': 2027-01-01, as every year")]
     [InlineData("2026-12-28T11:00:00Z", null)]
-    public void Say_why_in_words(string instant, string? reason)
+    public void Names_the_calendar_and_rule_that_exclude_a_time(string instant, string? reason)
     {
         var calendar = new CalendarDefinition { Name = Name, Dates = [new DateOnly(2026, 12, 25)], Weekly = [DayOfWeek.Saturday], Yearly = [new YearlyDate(1, 1)] };
 
@@ -29,7 +29,7 @@ public sealed class ExclusionsSpec
     [InlineData("Europe/Berlin", null, "2026-12-24T23:00:00Z", "2026-12-25T22:59:59Z")]
     [InlineData("America/New_York", null, "2026-12-25T05:00:00Z", "2026-12-26T04:59:59Z")]
     [InlineData("America/New_York", "Europe/Berlin", "2026-12-24T23:00:00Z", "2026-12-25T22:59:59Z")]
-    public void Take_days_in_the_zone_of_the_job_or_of_the_calendar(string? job, string? calendar, string first, string last)
+    public void Days_use_the_time_zone_of_the_calendar_or_else_the_job(string? job, string? calendar, string first, string last)
     {
         var bound = Bound(new CalendarDefinition { Name = Name, TimeZone = calendar, Dates = [new DateOnly(2026, 12, 25)] }, zone: job);
 
@@ -40,7 +40,7 @@ public sealed class ExclusionsSpec
     }
 
     [Fact]
-    public void Hold_a_window_from_its_start_for_its_duration()
+    public void A_window_excludes_times_from_its_start_for_its_duration()
     {
         var bound = Bound(new CalendarDefinition { Name = Name, Windows = [Window("0 22 * * FRI", "2h", "Europe/Berlin")] });
 
@@ -51,7 +51,7 @@ public sealed class ExclusionsSpec
     }
 
     [Fact]
-    public void Hold_until_the_instant_that_they_name()
+    public void An_exclusion_stays_the_same_until_its_reported_end()
     {
         var zones = Gen.OneOf<string?>(null, "Europe/Berlin", "America/New_York", "Australia/Lord_Howe");
         var day = Gen.Int[0, 500].Select(n => new DateOnly(2025, 10, 1).AddDays(n));
@@ -71,7 +71,7 @@ public sealed class ExclusionsSpec
     }
 
     [Fact]
-    public void Apply_a_blackout_to_jobs_that_do_not_name_it()
+    public void A_blackout_applies_to_jobs_that_do_not_reference_it()
     {
         var freeze = new CalendarDefinition { Name = Name, Dates = [new DateOnly(2026, 12, 25)], Blackout = Blackout.OfAll };
         var due = At("2026-12-25T11:00:00Z");
@@ -88,7 +88,7 @@ public sealed class ExclusionsSpec
     }
 
     [Fact]
-    public void Are_no_part_of_what_a_definition_is()
+    public void Bound_calendars_do_not_affect_the_equality_of_definitions()
     {
         var job = Sample.Job("0 * * * *") with { Calendars = [Name] };
         var bound = job.Bind(CalendarCatalogue.Of(1, [new CalendarDefinition { Name = Name, Weekly = [DayOfWeek.Sunday] }]));

@@ -19,7 +19,7 @@ public sealed class InputsSpec
         """));
 
     [Fact]
-    public void Reads_what_it_wrote() => Assert.Equal(Job, JobDocumentSpec.Read(JobDocument.ToJson(Job)));
+    public void Inputs_round_trip_through_json() => Assert.Equal(Job, JobDocumentSpec.Read(JobDocument.ToJson(Job)));
 
     [Theory]
     [InlineData("""{}""", "inputs[0].name: is missing")]
@@ -32,7 +32,7 @@ public sealed class InputsSpec
     [InlineData("""{"name": "a", "kind": "secret", "default": "y"}""", "inputs[0].default: must be empty when kind is secret")]
     [InlineData("""{"name": "a"}""", "inputs[0].default: is required because automatic runs cannot prompt", "@daily")]
     [InlineData("""{"name": "a"}""", "inputs: are passed as environment variables", "@manually", """{"kind": "noop"}""")]
-    public void Refuses_a_document(string inputs, string told, string schedule = "@manually", string? work = null)
+    public void Rejects_an_invalid_input_declaration(string inputs, string told, string schedule = "@manually", string? work = null)
     {
         JobDocument.TryRead(JsonElement.Parse(Document(inputs, schedule, work)), null, out _, out var problems);
 
@@ -48,7 +48,7 @@ public sealed class InputsSpec
     [InlineData("""{"dry_run": "yes"}""", "'dry_run' must be true or false")]
     [InlineData("""{"folder": ""}""", "'folder' must not be empty")]
     [InlineData("""{"note": "${secret:db}"}""", "'note' must not name a secret")]
-    public void Refuses_a_run(string inputs, string told)
+    public void Rejects_a_run_with_invalid_input_values(string inputs, string told)
     {
         var story = Story.Of(Job);
 
@@ -57,7 +57,7 @@ public sealed class InputsSpec
     }
 
     [Fact]
-    public void Gives_values_and_defaults_as_variables_and_leaves_the_command_alone()
+    public void Passes_values_and_defaults_as_variables_without_changing_the_command()
     {
         var story = Story.Of(Job);
 
@@ -69,7 +69,7 @@ public sealed class InputsSpec
     }
 
     [Fact]
-    public void Takes_back_what_is_armed_for_another_default_but_not_for_another_description()
+    public void A_new_default_revokes_armed_attempts_but_a_new_description_does_not()
     {
         Assert.False(Job.LaunchesLike(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) }));
         Assert.True(Job.LaunchesLike(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }) }));
@@ -79,7 +79,7 @@ public sealed class InputsSpec
     [InlineData("""{"inputs": {"path": "x"}}""", Right.Operate)]
     [InlineData("""{"inputs": {"a": "x"}, "environment": {"PATH": "x"}}""", Right.Edit)]
     [InlineData("""{"inputs": {"a": "x"}, "arguments": ["x"]}""", Right.Edit)]
-    public void Lets_an_operator_give_inputs_and_nothing_else(string body, Right right) => Assert.Equal(right, RequiredRights.For(Run(body)));
+    public void Inputs_need_the_operate_right_and_other_overrides_the_edit_right(string body, Right right) => Assert.Equal(right, RequiredRights.For(Run(body)));
 
     [Fact]
     public void Accepts_JSON_booleans_and_numbers_as_inputs_but_not_as_variables()

@@ -9,11 +9,11 @@ public sealed class RetryPolicySpec
     private static readonly RetryPolicy Policy = new(4, TimeSpan.FromSeconds(10), 2, TimeSpan.FromSeconds(35));
 
     [Fact]
-    public void Delays_grow_up_to_the_longest_and_end_with_the_last_attempt() =>
+    public void Delays_grow_up_to_the_maximum_and_end_with_the_last_attempt() =>
         Assert.Equal([10, 20, 35, null], Enumerable.Range(1, 4).Select(n => Policy.DelayAfter(Attempt(0, n))?.TotalSeconds));
 
     [Fact]
-    public void Jitter_spreads_delays_around_the_plain_one_by_at_most_its_part_and_evenly()
+    public void Jitter_spreads_delays_evenly_within_its_fraction()
     {
         var delays = Enumerable.Range(0, 1000).Select(i => (Policy with { Jitter = 0.4 }).DelayAfter(Attempt(i, 1))!.Value.TotalSeconds).ToList();
 
@@ -23,7 +23,7 @@ public sealed class RetryPolicySpec
     }
 
     [Fact]
-    public void Jitter_is_the_same_for_the_same_attempt_and_never_exceeds_the_longest_delay()
+    public void Jitter_is_deterministic_and_never_exceeds_the_maximum_delay()
     {
         var policy = Policy with { Jitter = 1 };
         for (var i = 0; i < 100; i++)

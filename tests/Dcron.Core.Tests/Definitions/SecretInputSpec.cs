@@ -19,7 +19,7 @@ public sealed class SecretInputSpec
     private readonly Chain chain = new();
 
     [Fact]
-    public void Is_read_from_a_document_and_needs_format_3()
+    public void A_secret_input_round_trips_and_needs_format_3()
     {
         var job = JobDocumentSpec.Read("""
             {"name": "j", "schedule": "@manually", "work": {"kind": "shell", "command": "true"}, "inputs": [{"name": "pin", "kind": "secret"}]}
@@ -32,7 +32,7 @@ public sealed class SecretInputSpec
     }
 
     [Fact]
-    public void Reaches_the_work_and_stays_masked_after_the_job_is_edited()
+    public void The_value_reaches_the_work_and_stays_masked_after_an_edit()
     {
         Start();
 
@@ -46,7 +46,7 @@ public sealed class SecretInputSpec
     [Theory]
     [InlineData(InputKind.Text)]
     [InlineData(InputKind.Secret)]
-    public void Is_not_passed_to_a_dependent_job(InputKind declared)
+    public void A_secret_input_is_not_passed_to_a_dependent_job(InputKind declared)
     {
         Start(Story.After(AfterOn.Success, AfterJoin.All, "first") with { Name = JobId.Of("next"), Inputs = [Pin with { Kind = declared }] });
 

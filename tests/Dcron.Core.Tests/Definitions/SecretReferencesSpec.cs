@@ -8,7 +8,7 @@ public sealed class SecretReferencesSpec
     private const string Named = "${secret:db}";
 
     [Fact]
-    public void Warns_where_a_secret_is_not_put_in_or_not_safe()
+    public void Warns_where_a_secret_is_not_substituted_or_is_unsafe()
     {
         WorkSpec[] works =
         [
@@ -23,6 +23,6 @@ public sealed class SecretReferencesSpec
     }
 
     [Fact]
-    public void Takes_a_value_for_text() =>
+    public void Inserts_a_secret_value_literally_without_further_substitution() =>
         Assert.Equal(new ShellWork { Stdin = "$0" + Named }, SecretReferences.Resolve(new ShellWork { Stdin = Named }, _ => "$0" + Named));
 }

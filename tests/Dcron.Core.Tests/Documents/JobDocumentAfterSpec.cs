@@ -10,7 +10,7 @@ public sealed class JobDocumentAfterSpec
     [InlineData("""{"jobs":["b"]}""", "after b", AfterOn.Success, AfterJoin.All)]
     [InlineData("""{"jobs":["b","c"],"on":"failure"}""", "after b, c (failure)", AfterOn.Failure, AfterJoin.All)]
     [InlineData("""{"jobs":["c","b"],"on":"done","join":"any"}""", "after c, b (done, any)", AfterOn.Done, AfterJoin.Any)]
-    public void Reads_what_it_writes(string after, string text, AfterOn on, AfterJoin join)
+    public void Dependencies_round_trip_through_json(string after, string text, AfterOn on, AfterJoin join)
     {
         var document = $$$"""{"name":"a","after":{{{after}}},"work":{"kind":"noop"}}""";
 
@@ -23,7 +23,7 @@ public sealed class JobDocumentAfterSpec
     }
 
     [Fact]
-    public void Leaves_out_the_defaults() =>
+    public void Omits_default_values() =>
         Assert.Equal("""{"name":"a","after":{"jobs":["b"]},"work":{"kind":"noop"}}""", Rewritten("""{"name":"a","after":{"jobs":["b"],"on":"success","join":"all"},"work":{"kind":"noop"}}"""));
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class JobDocumentAfterSpec
     [InlineData("""{"after":{"jobs":["b"],"on":"fail"}}""", "after.on", "success, failure, done")]
     [InlineData("""{"after":{"jobs":["b"],"join":"some"}}""", "after.join", "all, any")]
     [InlineData("""{"after":{"job":"b"}}""", "after.job", "did you mean 'jobs'?")]
-    public void Names_what_is_wrong_and_the_remedy(string after, string field, string remedy)
+    public void Reports_the_invalid_field_and_the_remedy(string after, string field, string remedy)
     {
         var document = $$$"""{"name":"a",{{{after[1..^1]}}},"work":{"kind":"noop"}}""";
 

@@ -12,7 +12,7 @@ public sealed class JobDocumentAlertsSpec
     [InlineData("""{"alerts":{"afterFailures":1000}}""", "alerts.afterFailures")]
     [InlineData("""{"alerts":{"keepFiringFor":"24h"}}""", "alerts.keepFiringFor")]
     [InlineData("""{"alerts":{"keepFiringFor":"0s"}}""", "alerts.keepFiringFor")]
-    public void Needs_format_3_and_revokes_nothing(string members, string field)
+    public void Alert_fields_need_format_3_and_revoke_no_armed_attempts(string members, string field)
     {
         Assert.True(JobDocument.TryRead(Document(members), null, out var job, out _));
 
@@ -35,7 +35,7 @@ public sealed class JobDocumentAlertsSpec
     [InlineData("""{"pauseAfterFailures":0}""", "pauseAfterFailures", "from 1 to 1000")]
     [InlineData("""{"pauseAfterFailures":1001}""", "pauseAfterFailures", "from 1 to 1000")]
     [InlineData("""{"pauseAfterFailures":2,"alerts":{"afterFailures":3}}""", "pauseAfterFailures", "would pause without an alert")]
-    public void Refuses(string members, string field, string message)
+    public void Rejects_invalid_alert_fields(string members, string field, string message)
     {
         Assert.False(JobDocument.TryRead(Document(members), null, out _, out var problems));
 
@@ -44,7 +44,7 @@ public sealed class JobDocumentAlertsSpec
     }
 
     [Fact]
-    public void Accepts_an_alert_at_the_failure_that_pauses_the_job()
+    public void Accepts_equal_alert_and_pause_thresholds()
     {
         Assert.True(JobDocument.TryRead(Document("""{"pauseAfterFailures":3,"alerts":{"afterFailures":3}}"""), null, out var job, out _));
 
