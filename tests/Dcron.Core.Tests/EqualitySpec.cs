@@ -15,10 +15,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>
-/// Records that hold collections write their own Equals, since those compare by reference. A member that is forgotten there would make
-/// an edit of it do nothing: a job that is put and equals the one that is there is not changed.
-/// </summary>
+/// <summary>Records with collections implement Equals themselves, because collections compare by reference. If Equals omits a member, an edit of that member is ignored, because saving an equal job changes nothing.</summary>
 public sealed class EqualitySpec
 {
     private static readonly ImmutableSortedDictionary<string, string> NoPairs = ImmutableSortedDictionary<string, string>.Empty;
@@ -41,7 +38,7 @@ public sealed class EqualitySpec
         new CrontabSource { File = "", Line = 1, Key = "", Digest = "", Nodes = [] },
     }.ToDictionary(sample => sample.GetType().Name);
 
-    // What no sample has, made anew each time, so that collections are the same by content only.
+    // Values that no sample has. Each call creates a new instance, so collections are equal only by content.
     private static readonly Dictionary<Type, Func<object>> Others = new()
     {
         [typeof(string)] = () => "other",

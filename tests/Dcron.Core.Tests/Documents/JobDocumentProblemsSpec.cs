@@ -34,7 +34,7 @@ public sealed class JobDocumentProblemsSpec
         Assert.Contains(remedy, Problem($$"""{"{{field}}":1}""", field).Message);
 
     [Theory]
-    // The document and its plain members.
+    // The document structure and simple fields.
     [InlineData("""[]""", "")]
     [InlineData("""{"name":5}""", "name")]
     [InlineData("""{"name":""}""", "name")]

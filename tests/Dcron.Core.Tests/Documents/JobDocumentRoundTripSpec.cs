@@ -171,7 +171,7 @@ public sealed class JobDocumentRoundTripSpec
             }
             catch (JsonException)
             {
-                // The cut fell where the rest is no JSON; that is not the reader's business.
+                // The mutation produced invalid JSON, which never reaches the document reader.
             }
         });
 

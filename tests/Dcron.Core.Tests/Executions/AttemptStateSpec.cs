@@ -4,7 +4,7 @@ namespace Dcron.Core.Tests.Executions;
 
 public sealed class AttemptStateSpec
 {
-    /// <summary>As clients and nodes of earlier releases know them.</summary>
+    /// <summary>The state names that clients and nodes of earlier releases expect.</summary>
     private static readonly (AttemptState, string)[] Released =
     [
         (AttemptState.Armed, "armed"),

@@ -8,7 +8,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Executions;
 
-/// <summary>A job that is due every minute, and what may be known of its executions.</summary>
+/// <summary>Builds a job that is due every minute, and its executions and history records.</summary>
 internal static class ExecutionSamples
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -20,7 +20,7 @@ internal static class ExecutionSamples
 
     public static ExecutionId Id(int minute, string suffix = "") => new(Backup, Noon.AddMinutes(minute), suffix);
 
-    /// <param name="attempts">As <c>n1/1 Failed</c>.</param>
+    /// <param name="attempts">Each in the form <c>NODE/NUMBER OUTCOME</c>, such as <c>n1/1 Failed</c>.</param>
     public static RecordedExecution Recorded(int minute, params string[] attempts) => new(Id(minute), [.. attempts.Select(a => Attempt(Id(minute), a))]);
 
     public static AttemptRecord Attempt(ExecutionId id, string text, Trigger trigger = Trigger.Schedule)

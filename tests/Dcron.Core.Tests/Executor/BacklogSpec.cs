@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Executor;
 
-/// <summary>What waits behind a hung job. In each story one job holds all 50 slots at first.</summary>
+/// <summary>Attempts that queue behind a hung job. In each test, one job initially holds all 50 slots.</summary>
 public sealed class BacklogSpec
 {
     private readonly SlotsStory story = new(ExecutorCapacity.Of(50, isConfigured: true, reserved: null));

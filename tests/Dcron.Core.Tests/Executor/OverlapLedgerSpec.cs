@@ -7,7 +7,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Executor;
 
-/// <summary>The overlap decision as an executor takes it, at the start times of what it holds.</summary>
+/// <summary>How the executor applies overlap policies at the start times of its armed attempts.</summary>
 public sealed class OverlapLedgerSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 3, 2, 12, 0, 0, TimeSpan.Zero);
@@ -191,7 +191,7 @@ public sealed class OverlapLedgerSpec
         Assert.Equal([10, 10], Starts(10));
     }
 
-    /// <summary>Whatever is armed, in whatever order things happen, no two executions of the job run at once, and all of it comes to an end.</summary>
+    /// <summary>For any attempts and order of events, executions never overlap and all of them finish.</summary>
     [Fact]
     public void Never_runs_two_at_once_and_never_gets_stuck() =>
         Gen.Select(Gen.Int[1, 3], Gen.Select(Gen.Int[0, 20], Gen.Bool).Array[1, 12], Gen.Select(Gen.Int[0, 4], Gen.Int[0, 20]).Array[0, 80])
@@ -223,7 +223,7 @@ public sealed class OverlapLedgerSpec
     private static ArmedAttempt Retry(int due, int seconds, OverlapPolicy overlap = OverlapPolicy.Allow) =>
         At(due, overlap) with { Id = At(due).Id with { Number = 2 }, StartAt = Second(seconds) };
 
-    /// <summary>A ledger under arbitrary steps: time passes, what runs ends, the scheduler answers.</summary>
+    /// <summary>Drives a ledger through random steps: time passes, attempts finish and the scheduler acknowledges failures.</summary>
     private sealed class LedgerRun
     {
         private readonly ExecutorLedger ledger = new();

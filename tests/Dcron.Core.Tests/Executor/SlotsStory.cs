@@ -8,7 +8,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Executor;
 
-/// <summary>A ledger driven as its executor drives it. Attempts run until the test ends them.</summary>
+/// <summary>Drives a ledger as an executor would. Attempts run until the test finishes them.</summary>
 internal sealed class SlotsStory(ExecutorCapacity capacity)
 {
     public static readonly ExecutorCapacity Default = ExecutorCapacity.Of(ExecutorCapacity.DefaultLimit, isConfigured: false, reserved: null);
@@ -26,7 +26,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 
     public static string JobOf(ArmedAttempt attempt) => attempt.Id.Execution.Job.Value;
 
-    /// <summary>A due time of a job, with the deadline that the scheduler gives it.</summary>
+    /// <summary>Arms a scheduled attempt that is due now, with the start deadline that the scheduler would set.</summary>
     public ArmedAttempt Due(string job, string? url = null, CatchUp policy = CatchUp.Latest, string schedule = "* * * * * *")
     {
         var attempt = Attempt(job, Trigger.Schedule, url) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1) };
@@ -79,7 +79,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
         Start();
     }
 
-    /// <summary>Time passes; the executor wakes only when the ledger asks for it.</summary>
+    /// <summary>Advances the clock, waking the executor only at the times that the ledger requests.</summary>
     public void Pass(int seconds = 1)
     {
         var until = Now.AddSeconds(seconds);

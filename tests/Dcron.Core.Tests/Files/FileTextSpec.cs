@@ -43,7 +43,7 @@ public sealed class FileTextSpec
     [InlineData("utf-16BE", "UTF-16BE")]
     public void Refuses_UTF_16_without_its_mark(string encoding, string named)
     {
-        // Without letters beyond ASCII the bytes are valid UTF-8 as well.
+        // ASCII text in UTF-16 is also valid UTF-8.
         var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode(Encoding.GetEncoding(encoding).GetBytes("0 3 * * * backup\n")));
         Assert.Contains($"iconv -f {named} ", wrong.Message, StringComparison.Ordinal);
     }

@@ -8,7 +8,7 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Health;
 
-/// <summary>The job is due each minute, and its run of 60 s has not started.</summary>
+/// <summary>The job is due every minute, and its run due at 60 s has not started.</summary>
 public sealed class OutcomeCheckSpec
 {
     [Theory]
