@@ -80,7 +80,7 @@ public sealed class EqualitySpec
     public static TheoryData<string> Records => [.. typeof(JobDefinition).Assembly.GetTypes().Where(WritesItsOwnEquals).Select(type => type.Name)];
 
     [Theory, MemberData(nameof(Records))]
-    public void Compares_every_member_by_what_is_in_it(string record)
+    public void Equals_compares_every_member_by_value(string record)
     {
         var sample = Samples[record];
         var members = sample.GetType().GetProperties().Where(p => p.SetMethod is { IsPublic: true }).ToList();

@@ -30,7 +30,7 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("concurrencyPolicy", "did you mean 'overlap'?")]
     [InlineData("enabled", "use the pause and resume operations")]
     [InlineData("revision", "it is read-only")]
-    public void Says_what_an_unknown_field_should_have_been(string field, string remedy) =>
+    public void Suggests_a_replacement_for_an_unknown_field(string field, string remedy) =>
         Assert.Contains(remedy, Problem($$"""{"{{field}}":1}""", field).Message);
 
     [Theory]
@@ -88,10 +88,10 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("""{"startsAt":"0001-01-01T00:00:00+14:00"}""", "startsAt")]
     [InlineData("""{"startsAt":1767225600}""", "startsAt")]
     [InlineData("""{"startsAt":"2027-01-02T00:00:00Z","expiresAt":"2027-01-02T02:00:00+02:00"}""", "expiresAt")]
-    public void Refuses(string document, string field) => Problem(document, field);
+    public void Rejects_an_invalid_value_and_names_its_field(string document, string field) => Problem(document, field);
 
     [Fact]
-    public void Says_what_is_missing()
+    public void Lists_missing_required_fields_with_examples()
     {
         var problems = Problems("{}");
 
@@ -100,7 +100,7 @@ public sealed class JobDocumentProblemsSpec
     }
 
     [Fact]
-    public void Refuses_text_that_is_no_utf_8()
+    public void Rejects_invalid_UTF_8()
     {
         byte[] bytes = [.. Encoding.UTF8.GetBytes("{\"description\":\""), 0xC3, 0x28, .. Encoding.UTF8.GetBytes("\",\""), 0xFF, .. Encoding.UTF8.GetBytes("\":1}")];
         using var json = JsonDocument.Parse(bytes);
@@ -120,7 +120,7 @@ public sealed class JobDocumentProblemsSpec
     }
 
     [Fact]
-    public void Shows_a_field_name_short_and_printable() =>
+    public void Truncates_and_sanitizes_field_names_in_problems() =>
         Assert.True(Problems($$"""{"a\u0000b{{new string('x', 5000)}}":1}""").All(p => p.Field.Length <= 60 && !p.Field.Any(char.IsControl)));
 
     private static Problem Problem(string document, string field) => Assert.Single(Problems(document), p => p.Field == field);

@@ -137,7 +137,7 @@ public sealed class JobDocumentRoundTripSpec
         };
 
     [Fact]
-    public void Reads_what_it_wrote_as_the_same_definition_and_writes_that_as_the_same_text() =>
+    public void Any_job_round_trips_with_identical_json() =>
         Job.Seeded().Sample(job =>
         {
             var text = JobDocument.ToJson(job);
@@ -147,7 +147,7 @@ public sealed class JobDocumentRoundTripSpec
         });
 
     [Fact]
-    public void Writes_its_members_in_the_order_that_it_tells() =>
+    public void Writes_members_in_the_declared_order() =>
         Job.Seeded().Sample(job =>
         {
             using var json = JsonDocument.Parse(JobDocument.ToJson(job));
@@ -156,7 +156,7 @@ public sealed class JobDocumentRoundTripSpec
         });
 
     [Fact]
-    public void Answers_any_mutilated_document_with_a_definition_or_with_problems() =>
+    public void A_corrupted_document_yields_a_definition_or_problems_without_throwing() =>
         Gen.Select(Job, Gen.Int[0, 10_000], OneOf("0", "\"\"", "null", "[]", "{}", "true", "-1e99", "\"\\ud800\"")).Seeded().Sample((job, at, value) =>
         {
             var text = JobDocument.ToJson(job);

@@ -12,7 +12,7 @@ public sealed class JobDocumentSpec
     private const string Least = """{"name":"a","schedule":"@daily","work":{"kind":"noop"}}""";
 
     [Fact]
-    public void Reads_the_least_document_with_every_default()
+    public void Reads_a_minimal_document_with_default_values()
     {
         var job = Read(Least);
 
@@ -56,7 +56,7 @@ public sealed class JobDocumentSpec
     }
 
     [Fact]
-    public void Reads_a_status_alone_and_in_an_array_alike()
+    public void A_single_expected_status_equals_a_one_element_array()
     {
         var alone = Read("""{"name":"a","schedule":"@daily","work":{"kind":"http","url":"http://a","expectedStatus":204}}""");
         var array = Read("""{"name":"a","schedule":"@daily","work":{"kind":"http","url":"http://a","expectedStatus":[204]}}""");
@@ -76,7 +76,7 @@ public sealed class JobDocumentSpec
     }
 
     [Fact]
-    public void Reads_the_order_of_members_and_the_offset_of_times_as_no_difference()
+    public void Ignores_member_order_and_time_offsets()
     {
         var one = Read("""{"name":"a","labels":{"b":"1","a":"2"},"schedule":"@daily","startsAt":"2027-01-01T02:00:00+02:00","work":{"kind":"noop"}}""");
         var other = Read("""{"work":{"kind":"noop"},"startsAt":"2027-01-01t00:00:00z","schedule":"@daily","labels":{"a":"2","b":"1"},"name":"a"}""");
@@ -85,7 +85,7 @@ public sealed class JobDocumentSpec
     }
 
     [Fact]
-    public void Takes_the_name_from_the_address_where_the_document_has_none()
+    public void Takes_the_name_from_the_URL_when_the_document_has_none()
     {
         using var json = JsonDocument.Parse("""{"schedule":"@daily","work":{"kind":"noop"}}""");
 
@@ -94,7 +94,7 @@ public sealed class JobDocumentSpec
     }
 
     [Fact]
-    public void Refuses_a_name_other_than_that_of_the_address()
+    public void Rejects_a_name_that_differs_from_the_URL()
     {
         using var json = JsonDocument.Parse(Least);
 
@@ -103,7 +103,7 @@ public sealed class JobDocumentSpec
     }
 
     [Fact]
-    public void Writes_beside_the_members_of_another()
+    public void Writes_its_members_into_an_enclosing_json_object()
     {
         var stream = new MemoryStream();
         using (var writer = new Utf8JsonWriter(stream))

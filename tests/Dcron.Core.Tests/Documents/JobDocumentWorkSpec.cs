@@ -59,12 +59,12 @@ public sealed class JobDocumentWorkSpec
     [InlineData("""{"kind":"http","url":"https://a","tls":{"skipVerify":true,"caFile":"/c"}}""", "work.tls.caFile")]
     [InlineData("""{"kind":"http","url":"https://a","tls":{"verify":false}}""", "work.tls.verify")]
     [InlineData("""{"kind":"shell","command":"\r"}""", "work.command")]
-    public void Refuses(string work, string field) => Assert.Equal(field, Assert.Single(Problems(work)).Field);
+    public void Rejects_invalid_work_and_names_the_field(string work, string field) => Assert.Equal(field, Assert.Single(Problems(work)).Field);
 
     [Theory]
     [InlineData(@"cd /srv\r\n./backup.sh\r\n", "cd /srv\n./backup.sh\n")]
     [InlineData(@"backup.sh\r", "backup.sh")]
-    public void Reads_a_command_with_the_line_ends_of_windows_as_a_shell_does(string written, string command)
+    public void Normalizes_Windows_line_endings_in_a_command(string written, string command)
     {
         using var document = JsonDocument.Parse($$$"""{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"{{{written}}}"}}""");
 
@@ -80,7 +80,7 @@ public sealed class JobDocumentWorkSpec
     }
 
     [Fact]
-    public void Refuses_more_variables_than_anyone_needs()
+    public void Rejects_more_than_200_environment_variables()
     {
         var many = string.Join(",", Enumerable.Range(0, 201).Select(i => $"\"V{i}\":\"\""));
 
@@ -88,7 +88,7 @@ public sealed class JobDocumentWorkSpec
     }
 
     [Fact]
-    public void Offers_the_kind_that_was_meant() =>
+    public void Suggests_the_correct_kind_for_a_typo() =>
         Assert.Equal("shell", Assert.Single(Problems("""{"kind":"shel"}""")).Example);
 
     private static IReadOnlyList<Problem> Problems(string work)

@@ -14,7 +14,7 @@ public sealed class JobEditSpec
     [InlineData("'timeout': 'none', 'jitter': '1m'", "'timeout': '10m'", "'jitter': '1m'")]
     [InlineData("'retries': 2", "'retry': {'delay': '1m'}", "'retry': {'attempts': 3, 'delay': '1m'}")]
     [InlineData("'owner': {'name': 'Ops'}", "'owner': {'email': 'old@example.org'}", "'owner': {'name': 'Ops'}")]
-    public void Sets_what_it_names_and_leaves_the_rest(string edit, string before, string after)
+    public void Changes_only_the_specified_fields(string edit, string before, string after)
     {
         Assert.True(Edit(edit).TryApply(Job("j", "@daily", before).Definition, out var edited, out _));
         Assert.Equal(Job("j", "@daily", after).Definition, edited);
@@ -31,7 +31,7 @@ public sealed class JobEditSpec
     [InlineData("0,30 * * * *", null)]
     [InlineData("@every 1h", null)]
     [InlineData("after a", null)]
-    public void Sets_the_minute_only_where_the_job_is_then_due_as_often(string before, string? after)
+    public void Sets_the_minute_only_if_the_frequency_stays_the_same(string before, string? after)
     {
         var proposal = Proposal.Edit([Job("j", before)], Edit("'minute': 15"));
 
@@ -40,7 +40,7 @@ public sealed class JobEditSpec
     }
 
     [Fact]
-    public void Tells_all_that_is_wrong_at_once()
+    public void Reports_all_problems_at_once()
     {
         Assert.False(JobEdit.TryRead(Json("'minute': 60, 'timeout': '10', 'timezone': 'Mars', 'retries': -1, 'command': 'x'"), out _, out var problems));
         Assert.Equal(["command", "minute", "retries", "timeout", "timezone"], problems.Select(problem => problem.Field).Order());

@@ -17,11 +17,11 @@ public sealed class AttemptStateSpec
     ];
 
     [Fact]
-    public void Gives_every_state_the_word_that_was_released() =>
+    public void Every_state_keeps_its_released_name() =>
         Assert.Equal(Released, Enum.GetValues<AttemptState>().Select(state => (state, state.Word())));
 
     [Fact]
-    public void Reads_every_word_and_no_other()
+    public void Parses_only_the_released_names()
     {
         Assert.All(Released, state => Assert.Equal(state.Item1, AttemptStates.Of(state.Item2)));
         Assert.All(["", "Running", "0", "paused"], word => Assert.Null(AttemptStates.Of(word)));

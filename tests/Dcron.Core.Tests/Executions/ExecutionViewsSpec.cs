@@ -9,7 +9,7 @@ namespace Dcron.Core.Tests.Executions;
 public sealed class ExecutionViewsSpec
 {
     [Fact]
-    public void Shows_what_a_run_by_hand_was_asked_for_with_when_it_has_ended()
+    public void A_finished_manual_run_shows_its_request()
     {
         var overrides = new RunOverrides(System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full"]);
         var recorded = Recorded(1, "n1/1 Failed", "n1/2 Succeeded");
@@ -21,7 +21,7 @@ public sealed class ExecutionViewsSpec
     }
 
     [Fact]
-    public void Shows_a_recorded_execution_with_the_outcome_and_reason_of_the_attempt_that_decided()
+    public void A_recorded_execution_takes_its_outcome_from_the_deciding_attempt()
     {
         var view = ExecutionViews.Of(Recorded(1, "n2/1 Failed", "n1/2 Succeeded", "n1/1 TimedOut"));
 
@@ -31,7 +31,7 @@ public sealed class ExecutionViewsSpec
     }
 
     [Fact]
-    public void Shows_that_it_was_skipped_at_first_only_while_it_has_not_run()
+    public void An_initial_skip_is_hidden_once_an_attempt_has_run()
     {
         Assert.Equal(Outcome.Skipped, Assert.Single(ExecutionViews.Of(Recorded(1, "/1 Skipped")).Attempts).Result!.Outcome);
         Assert.Equal("n1", Assert.Single(ExecutionViews.Of(Recorded(1, "/1 Skipped", "n1/1 Succeeded")).Attempts).Id.Node);
@@ -42,7 +42,7 @@ public sealed class ExecutionViewsSpec
     [InlineData(5, "up", 3, AttemptState.Queued, "waiting for a free slot on n1, 8 of 10 in use, 3 queued")]
     [InlineData(5, "up", 0, AttemptState.Armed, "")]
     [InlineData(5, "unreachable", 3, AttemptState.Armed, "node n1 is unreachable")]
-    public void Says_what_an_attempt_that_should_have_started_waits_for(double late, string status, int queued, AttemptState state, string reason)
+    public void Explains_why_an_overdue_attempt_is_waiting(double late, string status, int queued, AttemptState state, string reason)
     {
         var open = new ExecutionView(Id(1), Trigger.Schedule, 3, [new AttemptView(new AttemptId(Id(1), "n1", 1), AttemptState.Armed, Noon, null, null)]);
         var node = new NodeView("n1", "", [], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, status, 1, 8, queued, null) { MaxRunning = 10 };
@@ -53,11 +53,11 @@ public sealed class ExecutionViewsSpec
     }
 
     [Fact]
-    public void Leaves_output_out_of_lists() =>
+    public void Omits_output_from_lists() =>
         Assert.Null(Assert.Single(ExecutionViews.Of(Recorded(1, "n1/1 Failed"), withOutput: false).Attempts).Output);
 
     [Fact]
-    public void Shows_an_open_execution_with_what_is_recorded_of_its_earlier_attempts()
+    public void An_open_execution_includes_the_records_of_its_earlier_attempts()
     {
         var ended = new AttemptResult(Outcome.Failed, 3, "exit code 3", Noon, Noon.AddSeconds(1));
         var open = new ExecutionView(Id(1), Trigger.CatchUp, 3,
@@ -85,7 +85,7 @@ public sealed class ExecutionViewsSpec
     [InlineData("1795608000.a b", false)]
     [InlineData("99999999999999999.a", false)]
     [InlineData(null, false)]
-    public void Reads_cursors_and_refuses_what_is_none(string? text, bool valid)
+    public void Parses_valid_cursors_and_rejects_invalid_ones(string? text, bool valid)
     {
         Assert.Equal(valid, ExecutionCursor.TryParse(text, out var cursor));
         if (valid) Assert.Equal(text, cursor.ToString());
@@ -93,7 +93,7 @@ public sealed class ExecutionViewsSpec
     }
 
     [Fact]
-    public void A_cursor_precedes_what_is_older_or_of_the_same_time_with_a_lesser_suffix()
+    public void A_cursor_precedes_older_executions_and_breaks_ties_by_suffix()
     {
         var cursor = ExecutionCursor.Behind(Id(1, "m1"));
         Assert.Equal([true, true, false, false, false], new[] { Id(0, "zz"), Id(1), Id(1, "m1"), Id(1, "m2"), Id(2) }.Select(cursor.Precedes));

@@ -5,10 +5,10 @@ namespace Dcron.Core.Tests.Executions;
 public sealed class RecordedOutputSpec
 {
     [Fact]
-    public void Is_one_part_where_nothing_is_cut() => Assert.Equal([new OutputPart(0, "zwölf\n", 7, 0)], RecordedOutput.Read("zwölf\n", 0, 0));
+    public void Untruncated_output_is_one_part() => Assert.Equal([new OutputPart(0, "zwölf\n", 7, 0)], RecordedOutput.Read("zwölf\n", 0, 0));
 
     [Fact]
-    public void Goes_on_from_any_byte()
+    public void Resumes_at_any_byte_offset()
     {
         Assert.Equal([new OutputPart(4, "lf\n", 7, 0)], RecordedOutput.Read("zwölf\n", 0, 4));
         Assert.Empty(RecordedOutput.Read("zwölf\n", 0, 7));
@@ -16,10 +16,10 @@ public sealed class RecordedOutputSpec
     }
 
     [Fact]
-    public void Begins_with_a_whole_character() => Assert.Equal([new OutputPart(4, "lf\n", 7, 0)], RecordedOutput.Read("zwölf\n", 0, 3));
+    public void An_offset_inside_a_character_advances_to_the_next_character() => Assert.Equal([new OutputPart(4, "lf\n", 7, 0)], RecordedOutput.Read("zwölf\n", 0, 3));
 
     [Fact]
-    public void Is_head_and_tail_where_the_middle_is_cut()
+    public void Truncated_output_is_a_head_and_a_tail()
     {
         var text = $"head{RecordedOutput.CutLine(100)}tail";
 
@@ -30,6 +30,6 @@ public sealed class RecordedOutputSpec
     }
 
     [Fact]
-    public void Counts_the_picture_of_a_control_character_as_one_byte() =>
+    public void Counts_the_symbol_for_a_control_character_as_one_byte() =>
         Assert.Equal([new OutputPart(5, "red", 8, 0)], RecordedOutput.Read("␛[31mred", 0, 5));
 }

@@ -35,7 +35,7 @@ public sealed class BacklogSpec
     [InlineData(CatchUp.Latest, 50, 50)]
     [InlineData(CatchUp.All, 600, 600)]
     [InlineData(CatchUp.All, 1500, MisfirePolicy.MaxCatchUp)]
-    public void Starts_what_the_policy_keeps_in_order_and_without_a_stampede(CatchUp policy, int seconds, int kept)
+    public void Starts_the_attempts_that_the_policy_keeps_in_order_and_throttled(CatchUp policy, int seconds, int kept)
     {
         Hang(seconds, policy);
 
@@ -79,7 +79,7 @@ public sealed class BacklogSpec
     [InlineData(Trigger.Backfill, 0)]
     [InlineData(Trigger.CatchUp, 0)]
     [InlineData(Trigger.After, 200)]
-    public void Bounds_dependent_runs_and_skips_nothing_that_was_asked_for(Trigger trigger, int skipped)
+    public void Limits_the_backlog_of_dependent_runs_but_never_skips_requested_runs(Trigger trigger, int skipped)
     {
         story.Runs("hung", 1200, trigger: trigger);
 

@@ -26,7 +26,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Does_not_take_an_ended_attempt_again_before_both_have_acknowledged_it()
+    public void Does_not_rearm_a_finished_attempt_until_scheduler_and_history_acknowledge()
     {
         Run(At(5));
         ledger.AcknowledgedByScheduler(At(5).Id);
@@ -52,7 +52,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Reports_again_what_the_scheduler_has_not_acknowledged()
+    public void Resends_results_that_the_scheduler_has_not_acknowledged()
     {
         Run(At(5));
         ledger.AcknowledgedByHistory(At(5).Id);
@@ -61,7 +61,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Forgets_nothing_that_is_acknowledged_while_it_runs()
+    public void Keeps_a_running_attempt_despite_acknowledgements()
     {
         ledger.Arm(At(5));
         ledger.TakeNext(Noon.AddSeconds(5));
@@ -72,7 +72,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Starts_in_the_order_of_the_times_and_then_of_the_arming()
+    public void Starts_attempts_by_start_time_and_then_in_arming_order()
     {
         foreach (var seconds in (int[])[7, 5, 9]) ledger.Arm(At(seconds));
         ledger.Arm(At(5, "k"));
@@ -85,7 +85,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Disarms_what_has_not_started_and_what_it_never_had()
+    public void Disarms_unstarted_and_unknown_attempts()
     {
         ledger.Arm(At(5));
 
@@ -96,7 +96,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Refuses_to_disarm_what_runs_or_has_ended()
+    public void Refuses_to_disarm_running_or_finished_attempts()
     {
         ledger.Arm(At(5));
         ledger.TakeNext(Noon.AddSeconds(5));
@@ -107,7 +107,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Starts_once_what_was_armed_disarmed_and_armed_again()
+    public void A_rearmed_attempt_starts_only_once()
     {
         ledger.Arm(At(5));
         ledger.Disarm(At(5).Id, 1);
@@ -118,7 +118,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Obeys_the_new_time_of_what_was_armed_again()
+    public void A_rearmed_attempt_uses_its_new_start_time()
     {
         ledger.Arm(At(5));
         ledger.Disarm(At(5).Id, 1);
@@ -129,7 +129,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Obeys_no_term_lower_than_one_it_has_heard_of()
+    public void Rejects_a_term_lower_than_the_highest_seen()
     {
         Assert.True(ledger.Accept(3));
         Assert.True(ledger.Accept(3));
@@ -139,7 +139,7 @@ public sealed class ExecutorLedgerSpec
     }
 
     [Fact]
-    public void Tells_everything_it_holds()
+    public void Lists_every_attempt_with_its_phase()
     {
         ledger.Arm(At(9));
         Run(At(5));

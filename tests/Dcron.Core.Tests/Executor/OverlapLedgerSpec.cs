@@ -15,7 +15,7 @@ public sealed class OverlapLedgerSpec
     private readonly ExecutorLedger ledger = new();
 
     [Fact]
-    public void Skips_what_is_due_while_another_runs_and_names_it()
+    public void Skips_an_overlapping_attempt_and_names_the_running_execution()
     {
         Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip));
         Assert.Equal([5], Starts(5));
@@ -26,7 +26,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Starts_what_is_due_when_the_one_before_has_ended()
+    public void Starts_an_attempt_if_the_previous_one_has_finished()
     {
         Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip));
         Starts(5);
@@ -37,7 +37,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void What_waited_for_its_turn_is_late_from_then_on()
+    public void The_lateness_of_a_queued_attempt_counts_from_its_release()
     {
         Arm(At(5, OverlapPolicy.Queue), At(10, OverlapPolicy.Queue));
         Starts(5);
@@ -50,7 +50,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Queues_in_the_order_of_the_due_times_one_after_the_other()
+    public void Runs_queued_attempts_one_at_a_time_in_due_time_order()
     {
         Arm(At(15, OverlapPolicy.Queue), At(5, OverlapPolicy.Queue), At(10, OverlapPolicy.Queue));
         Assert.Equal([5], Starts(5));
@@ -65,7 +65,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Replaces_what_runs_and_starts_when_that_has_ended()
+    public void Replace_cancels_the_running_attempt_and_waits_for_it_to_end()
     {
         Arm(At(5, OverlapPolicy.Replace), At(10, OverlapPolicy.Replace));
         Starts(5);
@@ -79,7 +79,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Replaces_also_what_waited_to_replace()
+    public void Replace_also_cancels_a_waiting_replacement()
     {
         Arm(At(5, OverlapPolicy.Replace), At(10, OverlapPolicy.Replace), At(15, OverlapPolicy.Replace));
         Starts(5);
@@ -94,7 +94,7 @@ public sealed class OverlapLedgerSpec
     [Theory]
     [InlineData(Outcome.Failed)]
     [InlineData(Outcome.TimedOut)]
-    public void Waits_until_the_scheduler_has_answered_a_failure_that_it_may_try_again(Outcome outcome)
+    public void Waits_for_the_scheduler_to_acknowledge_a_retryable_failure(Outcome outcome)
     {
         Arm(At(5, OverlapPolicy.Queue) with { RetryPossible = true }, At(10, OverlapPolicy.Queue));
         Starts(5);
@@ -106,7 +106,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Lets_a_retry_go_first_though_its_time_is_later()
+    public void A_retry_runs_before_a_queued_attempt_with_an_earlier_start_time()
     {
         Arm(At(5, OverlapPolicy.Queue) with { RetryPossible = true }, At(10, OverlapPolicy.Queue));
         Starts(5);
@@ -121,7 +121,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Skips_what_is_due_while_a_retry_is_armed_and_never_the_retry()
+    public void Skips_new_attempts_while_a_retry_is_armed_but_never_the_retry()
     {
         Arm(At(5, OverlapPolicy.Skip) with { RetryPossible = true });
         Starts(5);
@@ -149,7 +149,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Counts_what_may_start_and_waits_for_room()
+    public void An_attempt_waiting_for_a_slot_counts_as_an_overlap()
     {
         Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip));
 
@@ -159,7 +159,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Counts_a_run_that_was_forced_for_those_that_come_after_it()
+    public void A_forced_run_counts_as_an_overlap_for_later_attempts()
     {
         Arm(At(5, OverlapPolicy.Skip), At(7), At(10, OverlapPolicy.Skip));
         Assert.Equal([5], Starts(5));
@@ -170,7 +170,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Gives_the_turn_on_when_what_waits_is_disarmed()
+    public void Disarming_a_queued_attempt_lets_the_next_one_start()
     {
         Arm(At(5, OverlapPolicy.Queue), At(10, OverlapPolicy.Queue), At(15, OverlapPolicy.Queue));
         Starts(5);
@@ -182,7 +182,7 @@ public sealed class OverlapLedgerSpec
     }
 
     [Fact]
-    public void Leaves_the_attempts_of_other_jobs_alone()
+    public void Does_not_affect_other_jobs_or_attempts_that_allow_overlap()
     {
         Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip, "k"), At(10, OverlapPolicy.Allow));
         Starts(5);

@@ -16,7 +16,7 @@ public sealed class RequestSlotsSpec
     private readonly SlotsStory story = new(Default);
 
     [Fact]
-    public void Starts_a_burst_of_slow_calls_in_steps_while_every_command_slot_is_taken()
+    public void Ramps_up_a_burst_of_slow_requests_while_command_slots_are_full()
     {
         Burst(story, "command", 300, url: null);
         var began = story.Now;
@@ -93,7 +93,7 @@ public sealed class RequestSlotsSpec
     [Theory]
     [InlineData(200)]
     [InlineData(500)]
-    public void A_configured_limit_counts_all_work(int limit)
+    public void A_configured_limit_covers_both_commands_and_requests(int limit)
     {
         var configured = new SlotsStory(ExecutorCapacity.Of(limit, isConfigured: true, reserved: 0));
 

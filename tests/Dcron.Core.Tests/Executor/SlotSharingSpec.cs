@@ -95,7 +95,7 @@ public sealed class SlotSharingSpec
     }
 
     [Fact]
-    public void Says_what_a_job_waits_for()
+    public void Explains_why_a_job_is_waiting_for_a_slot()
     {
         var (full, job, host) = (new SlotsStory(Default), new SlotsStory(Default), new SlotsStory(Shared));
         for (var i = 0; i <= 200; i++) full.Runs($"j{i}", 1);
@@ -138,7 +138,7 @@ public sealed class SlotSharingSpec
     }
 
     [Fact]
-    public void Never_exceeds_the_limit_strands_a_first_attempt_or_loses_one()
+    public void Random_operations_never_exceed_the_limit_starve_a_job_or_lose_attempts()
     {
         for (var seed = 0; seed < 200; seed++) Explore(seed);
     }

@@ -10,7 +10,7 @@ public sealed class FileTextSpec
     public static TheoryData<string> Encodings => ["utf-8", "utf-16", "utf-16BE", "utf-32", "utf-32BE"];
 
     [Theory, MemberData(nameof(Encodings))]
-    public void Reads_every_encoding_that_its_mark_names(string name)
+    public void Detects_the_encoding_from_the_byte_order_mark(string name)
     {
         var encoding = Encoding.GetEncoding(name);
         Assert.Equal(Text, FileText.Decode([.. encoding.GetPreamble(), .. encoding.GetBytes(Text)]));
@@ -21,7 +21,7 @@ public sealed class FileTextSpec
     [InlineData("a\r\nb\r\n")]
     [InlineData("a\rb\r")]
     [InlineData("a\r\nb\r")]
-    public void Ends_each_line_the_same_way(string text) => Assert.Equal("a\nb\n", FileText.Decode(Encoding.UTF8.GetBytes(text)));
+    public void Normalizes_line_endings(string text) => Assert.Equal("a\nb\n", FileText.Decode(Encoding.UTF8.GetBytes(text)));
 
     [Fact]
     public void Refuses_a_legacy_code_page_with_its_line_and_the_remedy()
@@ -41,7 +41,7 @@ public sealed class FileTextSpec
     [Theory]
     [InlineData("utf-16", "UTF-16LE")]
     [InlineData("utf-16BE", "UTF-16BE")]
-    public void Refuses_UTF_16_without_its_mark(string encoding, string named)
+    public void Rejects_UTF_16_without_a_byte_order_mark(string encoding, string named)
     {
         // ASCII text in UTF-16 is also valid UTF-8.
         var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode(Encoding.GetEncoding(encoding).GetBytes("0 3 * * * backup\n")));
@@ -51,9 +51,9 @@ public sealed class FileTextSpec
     [Theory]
     [InlineData(new byte[] { 0x1F, 0x8B, 8, 0, 0, 0, 0, 0 }, "is not valid UTF-8 (line 1)")]
     [InlineData(new byte[] { (byte)'a', 0, 0, 0, (byte)'b', (byte)'c' }, "is not a text file")]
-    public void Refuses_what_is_no_text(byte[] bytes, string message) =>
+    public void Rejects_binary_content(byte[] bytes, string message) =>
         Assert.StartsWith(message, Assert.Throws<UnreadableTextException>(() => FileText.Decode(bytes)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Takes_an_empty_file_for_an_empty_text() => Assert.Equal("", FileText.Decode([]));
+    public void Decodes_an_empty_file_as_an_empty_string() => Assert.Equal("", FileText.Decode([]));
 }

@@ -18,7 +18,7 @@ public sealed class OutcomeCheckSpec
     [InlineData(240, AttemptPhase.Armed, true, MissReason.NotStarted)]
     [InlineData(239, AttemptPhase.Unplaced, false, null)]
     [InlineData(240, AttemptPhase.Unplaced, false, MissReason.LimitFull)]
-    public void A_queue_or_limit_excuses_a_wait_for_fewer_than_three_due_times(int now, AttemptPhase phase, bool isInQueue, MissReason? expected)
+    public void A_queue_or_limit_wait_becomes_a_problem_after_three_due_times(int now, AttemptPhase phase, bool isInQueue, MissReason? expected)
     {
         var job = Story.Of(Story.Definition("* * * * *")).At(50).Plan().Job;
         var open = Assert.Single(job.Open);
