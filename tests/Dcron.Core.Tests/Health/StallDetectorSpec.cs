@@ -17,7 +17,7 @@ public sealed class StallDetectorSpec
     private DateTimeOffset now = Story.Noon;
 
     /// <param name="items">State and job of each attempt on n1.</param>
-    /// <param name="answer">What n1 says: running and queued attempts; empty: nothing.</param>
+    /// <param name="answer">The running and queued counts that n1 reports. Empty if n1 does not respond.</param>
     [Theory]
     [InlineData("", "0 0", "")]
     [InlineData("Running:a Running:a Running:b Running:b", "4 0", "")]
@@ -166,7 +166,7 @@ public sealed class StallDetectorSpec
         public SlotPool? Moving { get; init; }
         public SlotPool Pool { get; init; }
 
-        /// <summary>Null: the node has no request slots.</summary>
+        /// <summary>Null if the node has no request slots.</summary>
         public int? RunningRequests { get; init; }
 
         public bool FirstIsSilent { get; init; }

@@ -59,7 +59,7 @@ public sealed class AccountingSpec
     [Fact]
     public void Reads_a_skip_by_the_due_times_that_calendars_leave()
     {
-        // Tuesday is free and Monday is not, so what was due then is due today.
+        // The calendar excludes Monday, so Monday's due time moves to today, a Tuesday.
         var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Monday] };
         var job = Job("3 12 * * 1 | 5 12 * * 2");
         var moved = job with { Definition = (job.Definition with { Calendars = [calendar.Name], OnExcluded = OnExcluded.Next }).Bind(CalendarCatalogue.Of(1, [calendar])) };

@@ -11,18 +11,18 @@ public sealed class ExecutionFactsSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Of("a"), Noon);
 
-    // What the history has | what the scheduler says | what is told of it.
+    // Columns: the history's records, the scheduler's view, and the expected result.
     [Theory]
     [InlineData("", "", "nothing")]
     [InlineData("", "open", "open")]
-    [InlineData("n1/1 Failed", "open n1/1 Failed", "open")] // a retry is to come
-    [InlineData("n1/1 Succeeded", "open n1/1 Succeeded", "open")] // another node runs still
-    [InlineData("n1/1 Failed", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")] // the second record is on its way
+    [InlineData("n1/1 Failed", "open n1/1 Failed", "open")] // a retry is pending
+    [InlineData("n1/1 Succeeded", "open n1/1 Succeeded", "open")] // another node is still running
+    [InlineData("n1/1 Failed", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")] // the second record is not written yet
     [InlineData("n1/1 Succeeded", "closed n1/1 Succeeded, n2/1 Failed", "Failed")]
     [InlineData("", "closed n1/1 Succeeded", "Succeeded")]
     [InlineData("n1/1 Failed, n1/2 Succeeded", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")]
     [InlineData("n1/1 Failed, n1/2 Succeeded", "", "Succeeded")]
-    [InlineData("n1/1 Succeeded", "closed n1/1 Lost", "Succeeded")] // a witness that came back outweighs the conclusion
+    [InlineData("n1/1 Succeeded", "closed n1/1 Lost", "Succeeded")] // a late result from the node overrides Lost
     public void Tells_an_outcome_only_of_what_is_closed_and_then_that_of_all_attempts(string recorded, string known, string told)
     {
         var word = known.Split(' ')[0];
@@ -39,7 +39,7 @@ public sealed class ExecutionFactsSpec
         Assert.Equal(["out", null], view.Attempts.Select(a => a.Output));
     }
 
-    // Attempts end, are reported and are recorded in any order, while somebody asks without a pause: first the history, then the scheduler.
+    // Attempts are reported and recorded in any order, while a client keeps reading first the history and then the scheduler.
     [Fact]
     public void Never_tells_an_outcome_that_changes_nor_loses_an_execution_whatever_comes_first()
     {
@@ -63,7 +63,7 @@ public sealed class ExecutionFactsSpec
                 Happen();
             }
 
-            // The history has all, and had it when it was read, before the scheduler forgets.
+            // The scheduler forgets an execution only after the history has all of its attempts.
             void Happen()
             {
                 var to = random.Next(3);

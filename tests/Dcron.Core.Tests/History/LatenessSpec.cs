@@ -9,7 +9,7 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.History;
 
-/// <summary>Late is what starts after it was to start; what was meant to wait is not.</summary>
+/// <summary>Lateness is measured from the intended start time, so intentional waits do not count.</summary>
 public sealed class LatenessSpec
 {
     private static readonly DateTimeOffset Noon = Story.Noon;
@@ -19,7 +19,7 @@ public sealed class LatenessSpec
     public void Is_that_of_the_first_attempt_that_started() =>
         Assert.Equal(TimeSpan.FromSeconds(2), Lateness.Of(new RecordedExecution(Execution, [Record(1, toStart: 0, started: null), Record(2, 90, 92), Record(3, 150, 151)])));
 
-    // As in a history that was written before it was kept.
+    // Records of earlier releases have no intended start time.
     [Fact]
     public void Counts_from_the_due_time_where_nothing_else_is_known() =>
         Assert.Equal(TimeSpan.FromSeconds(92), Lateness.Of(new RecordedExecution(Execution, [Record(1, null, 92)])));

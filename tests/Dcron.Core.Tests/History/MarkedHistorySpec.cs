@@ -8,7 +8,7 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.History;
 
-/// <summary>What the history says of a due time that was marked as succeeded ten minutes after it was due.</summary>
+/// <summary>The history of a due time that was marked as succeeded ten minutes after it was due.</summary>
 public sealed class MarkedHistorySpec
 {
     private static readonly DateTimeOffset Due = Story.Noon;

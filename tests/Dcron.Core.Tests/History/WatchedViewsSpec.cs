@@ -13,7 +13,7 @@ using static Dcron.Core.Tests.Changes.Scene;
 
 namespace Dcron.Core.Tests.History;
 
-/// <summary>What reports, forecasts and alerts say about the jobs of watched crontabs. Nodes a and b are up.</summary>
+/// <summary>Reports, forecasts and alerts for the jobs of watched crontabs. Nodes a and b are up.</summary>
 public sealed class WatchedViewsSpec
 {
     private static readonly DateTimeOffset Later = Now.AddMinutes(111);

@@ -42,7 +42,7 @@ public sealed class CallRulesSpec
     [InlineData("b 1 bc, a 1 abc, a", "bc")]
     [InlineData("a 1 ab, b 1 abc, a 1 ab", "abc")]
     [InlineData("a 1 a, a", "a")]
-    // A part that was left behind is not enough, also when the line to the new one has broken.
+    // A partitioned remnant cannot confirm alone, even after the connection to the new term's gateway has broken.
     [InlineData("a 1 ab, x 2 x, x, a 1 ab", "xab")]
     public void An_executor_needs_the_word_of_all_whom_its_hubs_see(string story, string needed)
     {

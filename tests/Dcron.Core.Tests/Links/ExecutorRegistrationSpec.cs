@@ -4,10 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Tests.Links;
 
-/// <summary>
-/// One linked executor and three hubs, of which the first is the scheduler's own. A letter says how each hub stands: it Hears it, Misses it, finds its
-/// port Closed, has its Farewell, wants it Down, is Behind the roll, is silent (?), or is out of the cluster (-).
-/// </summary>
+/// <summary>One linked executor and three gateways; the first is on the active scheduler's node. One character per gateway gives its view of the executor: H connected, M missing, C port closed, F graceful shutdown, D down requested, B outdated registry, ? no report, - gateway left the cluster.</summary>
 public sealed class ExecutorRegistrationSpec
 {
     internal static readonly LinkedNode Web =
@@ -30,7 +27,7 @@ public sealed class ExecutorRegistrationSpec
     [InlineData("MMM 7", "barred")]
     [InlineData("MMM 6, HMM 1, MMM 6", "unheard")]
     [InlineData("MMM 7, HHH 1", "barred")]
-    // Its work moves a warrant after the last hub has stopped confirming it.
+    // The executor's work moves one lease period after the last gateway stops renewing its lease.
     [InlineData("MMM 10", "barred")]
     [InlineData("MMM 11", "gone")]
     [InlineData("MMM 7, MM? 60", "barred")]
@@ -39,7 +36,7 @@ public sealed class ExecutorRegistrationSpec
     [InlineData("MMM 7, MM? 60, MM- 4", "gone")]
     [InlineData("MMM 10, takeover, MMM 3", "barred")]
     [InlineData("MMM 10, takeover, MMM 4", "gone")]
-    // The scheduler may be the one that is cut off.
+    // The scheduler itself may be the partitioned node.
     [InlineData("M?? 60", "unheard")]
     [InlineData("M?? 60, MMM 6", "unheard")]
     [InlineData("M?? 60, M-- 1", "barred")]

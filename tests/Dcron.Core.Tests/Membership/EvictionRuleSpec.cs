@@ -4,14 +4,14 @@ namespace Dcron.Core.Tests.Membership;
 
 public sealed class EvictionRuleSpec
 {
-    // A scheduler node is reachable unless it is marked. An answer is "+" for "you are a member" and "-" for "you are not".
+    // Scheduler nodes are reachable unless marked otherwise. An answer of "+" confirms the membership, and "-" denies it.
     [Theory]
     [InlineData("s1", "+s1", false, EvictionVerdict.Member)]
-    [InlineData("s1:unreachable", "+s1", false, EvictionVerdict.Member)] // others do not hear it
-    [InlineData("s1 s2", "+s1 -s2", false, EvictionVerdict.Member)] // gossip has not told s2 yet
+    [InlineData("s1:unreachable", "+s1", false, EvictionVerdict.Member)] // other nodes cannot reach s1
+    [InlineData("s1 s2", "+s1 -s2", false, EvictionVerdict.Member)] // gossip has not reached s2 yet
     [InlineData("s1:down s2", "+s2 +s3", false, EvictionVerdict.Member)]
     [InlineData("s1", "", false, EvictionVerdict.Undecided)]
-    [InlineData("s1:unreachable", "", false, EvictionVerdict.Undecided)] // cut off, or no scheduler node runs
+    [InlineData("s1:unreachable", "", false, EvictionVerdict.Undecided)] // partitioned, or no scheduler node is running
     [InlineData("s1", "+s2", false, EvictionVerdict.Undecided)] // s2 has just joined, and s1 is briefly silent
     [InlineData("s1:unreachable s2", "+s3 -s4", false, EvictionVerdict.Undecided)]
     [InlineData("s1", "-s1", false, EvictionVerdict.Removed)]

@@ -3,7 +3,7 @@ using static Dcron.Core.Tests.Membership.ListStory;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>Node b joined through a node that died before it had told the others.</summary>
+/// <summary>Node b joined through a node that died before gossiping the join to the others.</summary>
 public sealed class GossipSplitSpec
 {
     private static readonly ListedNode A = Node("a"), B = Node("b");
