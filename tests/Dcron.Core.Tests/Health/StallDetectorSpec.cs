@@ -32,16 +32,16 @@ public sealed class StallDetectorSpec
     [InlineData("Overrun:a Running:b", "2 0", "timeout-overrun a")]
     [InlineData("Overrun:a Overrun:a Overrun:a Overrun:a Waiting:c", "4 1", "timeout-overrun a")]
     [InlineData("FailedToStart:a", "0 0", "start-failures a")]
-    public void Names_the_cause_and_the_jobs(string items, string answer, string expected) =>
+    public void Reports_the_cause_of_a_stall_and_the_affected_jobs(string items, string answer, string expected) =>
         Assert.Equal(expected, Words(Run(30, new World(items, answer))));
 
     [Fact]
-    public void Says_how_full_the_node_is() => Assert.Equal(
+    public void The_summary_includes_the_slot_usage() => Assert.Equal(
         "Node n1 is stalled (slots-full): 2 attempts overdue and waiting for a free slot, 4 of 4 in use. Jobs: a",
         Assert.Single(Run(30, new World("Running:a Waiting:c Waiting:d", "4 2")).Stalls).Summary);
 
     [Fact]
-    public void Raises_a_stall_once_the_symptom_has_lasted_and_ends_it_with_the_symptom()
+    public void Raises_a_stall_after_a_sustained_symptom_and_clears_it_afterwards()
     {
         var full = new World("Waiting:c", "4 1");
 
@@ -56,7 +56,7 @@ public sealed class StallDetectorSpec
     [InlineData(SlotPool.Commands, null)]
     [InlineData(SlotPool.Requests, null)]
     [InlineData(SlotPool.Commands, 0)]
-    public void A_queue_that_moves_is_no_stall(SlotPool moving, int? requests) =>
+    public void A_moving_queue_is_not_a_stall(SlotPool moving, int? requests) =>
         Assert.Empty(Run(600, new World("Running:a Waiting:c", "4 1") { Moving = moving, RunningRequests = requests }).Stalls);
 
     [Theory]
@@ -73,7 +73,7 @@ public sealed class StallDetectorSpec
     [Theory]
     [InlineData(-1, "start-failures a")]
     [InlineData(1, "")]
-    public void A_later_process_in_any_partition_ends_start_failures(int startedAfter, string expected) =>
+    public void A_later_successful_start_in_any_partition_clears_start_failures(int startedAfter, string expected) =>
         Assert.Equal(expected, Words(Run(30, new World("FailedToStart:a", "0 0") { LastProcess = LongAgo.AddSeconds(startedAfter) })));
 
     [Theory]
@@ -86,7 +86,7 @@ public sealed class StallDetectorSpec
         Assert.Equal(expected, Words(Run(30, new World("", answer) { Accepts = false, Status = status, IsDrained = drained })));
 
     [Fact]
-    public void A_silent_partition_is_a_stall_and_ends_no_other()
+    public void An_unresponsive_partition_is_a_stall_and_keeps_other_stalls_open()
     {
         var full = new World("Waiting:c", "4 1");
         Run(30, full);
@@ -104,7 +104,7 @@ public sealed class StallDetectorSpec
     [Theory]
     [InlineData(3600)]
     [InlineData(-3600)]
-    public void A_clock_jump_raises_nothing(int seconds)
+    public void A_clock_jump_raises_no_stall(int seconds)
     {
         var idle = new World("", "0 0");
         Run(30, idle);
@@ -115,7 +115,7 @@ public sealed class StallDetectorSpec
     }
 
     [Fact]
-    public void Is_settled_only_after_it_could_have_detected_a_stall()
+    public void The_report_is_settled_only_after_a_full_detection_period()
     {
         Assert.False(Run(55, new World("", "0 0")).IsSettled);
         Assert.True(Run(5, new World("", "0 0")).IsSettled);

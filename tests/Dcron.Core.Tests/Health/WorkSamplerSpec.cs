@@ -27,7 +27,7 @@ public sealed class WorkSamplerSpec
     [InlineData(80, 70, false, "")]
     [InlineData(85, 70, false, "Waiting")]
     [InlineData(85, 0, true, "")]
-    public void An_attempt_is_late_from_its_due_time_or_the_failover_unless_it_is_in_doubt(int now, int failover, bool inDoubt, string expected) =>
+    public void Lateness_counts_from_the_due_time_or_failover_unless_in_doubt(int now, int failover, bool inDoubt, string expected) =>
         Assert.Equal(expected, States(Sample(Armed(Minutely).At(now), failover, inDoubt)));
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class WorkSamplerSpec
     }
 
     [Fact]
-    public void A_wait_for_overlap_counts_only_from_its_turn()
+    public void An_overlap_wait_counts_only_after_the_previous_run_ends()
     {
         var story = Armed(Minutely with { Overlap = OverlapPolicy.Queue });
         Start(story.At(60), 60);
@@ -68,7 +68,7 @@ public sealed class WorkSamplerSpec
     }
 
     [Fact]
-    public void A_wait_for_a_limit_does_not_count()
+    public void Waiting_for_a_concurrency_limit_is_not_sampled_as_late()
     {
         var story = new Story { Slots = new SlotState(new SlotLimits(1, [])) };
         story.Put(Minutely);
@@ -101,7 +101,7 @@ public sealed class WorkSamplerSpec
     [Theory]
     [InlineData(true, SlotPool.Commands)]
     [InlineData(false, SlotPool.Requests)]
-    public void Names_the_slots_that_an_attempt_waits_for(bool isShell, SlotPool expected)
+    public void Reports_the_slot_pool_that_an_attempt_waits_for(bool isShell, SlotPool expected)
     {
         var story = Armed(Minutely with { Work = isShell ? new ShellWork { Command = "true" } : new HttpWork { Url = "http://api/" } });
 
@@ -114,7 +114,7 @@ public sealed class WorkSamplerSpec
     [InlineData("started", 70, true)]
     [InlineData("started", 61, false)]
     [InlineData("dropped", 70, false)]
-    public void A_queue_moves_when_an_attempt_starts_that_had_waited(string what, int now, bool moves)
+    public void A_queue_counts_as_moving_when_a_delayed_attempt_starts(string what, int now, bool moves)
     {
         var story = Armed(Minutely);
         Sample(story.At(now));
@@ -136,7 +136,7 @@ public sealed class WorkSamplerSpec
     [InlineData(Cgroup, "succeeds", "")]
     [InlineData(Cgroup, "pause", "")]
     [InlineData(Cgroup, "restart", "")]
-    public void A_start_that_fails_because_of_the_node_counts_until_that_is_out_of_date(string reason, string then, string expected)
+    public void A_node_start_failure_counts_until_a_success_pause_or_restart(string reason, string then, string expected)
     {
         var story = Armed(Minutely).At(60);
         var failure = new AttemptResult(Outcome.Failed, null, reason, story.Now, story.Now);

@@ -13,7 +13,7 @@ namespace Dcron.Core.Tests.History;
 public sealed class AccountingSpec
 {
     [Fact]
-    public void Tells_of_each_due_time_what_became_of_it()
+    public void Reports_the_outcome_of_each_due_time()
     {
         var recorded = Range([Recorded(1, "n1/1 Succeeded"), Recorded(2, "n1/1 Failed", "n1/2 Failed")], [Skip(2, 4)]);
 
@@ -27,37 +27,37 @@ public sealed class AccountingSpec
     }
 
     [Fact]
-    public void Calls_a_due_time_unknown_that_nobody_can_account_for() =>
+    public void A_due_time_without_a_record_is_unknown() =>
         Assert.Equal(["12:01 Unknown - no record"], Told(Of(Job(), Range(), 0, 1, now: 60)));
 
     [Fact]
-    public void Does_not_call_it_a_fault_when_the_history_policy_deleted_the_record() =>
+    public void A_due_time_removed_by_retention_is_trimmed_rather_than_unknown() =>
         Assert.Equal(
             ["12:01 Trimmed - removed by history retention", "12:02 Unknown - no record"],
             Told(Of(Job(), Range(trimmed: Noon.AddMinutes(1)), 0, 2, now: 60)));
 
     [Fact]
-    public void Begins_after_the_start_of_the_range_and_ends_with_its_end() =>
+    public void The_range_excludes_its_start_and_includes_its_end() =>
         Assert.Equal([Noon.AddMinutes(1), Noon.AddMinutes(2)], Of(Job(), Range([Recorded(0, "n1/1 Failed"), Recorded(3, "n1/1 Failed")]), 0, 2, 0).Select(e => e.Due));
 
     [Fact]
-    public void Knows_due_times_before_the_last_change_by_their_records_only() =>
+    public void Before_the_last_edit_only_recorded_due_times_are_listed() =>
         Assert.Equal(
             ["12:01 Succeeded n1 ", "12:05 Skipped - overlap", "12:11 Unknown - no record"],
             Told(Of(Job(updatedAt: Noon.AddMinutes(10)), Range([Recorded(1, "n1/1 Succeeded")], [Skip(2, 8, "*/5 * * * *")]), 0, 11, now: 60)));
 
     [Fact]
-    public void Shows_what_an_old_schedule_ran_although_the_present_one_does_not_yield_it() =>
+    public void Lists_executions_of_an_earlier_schedule() =>
         Assert.Equal(["12:01 Lost n1 n1 Lost"], Told(Of(Job("0 0 * * *"), Range([Recorded(1, "n1/1 Lost")]), 0, 59, 60)));
 
     [Fact]
-    public void Says_that_due_times_of_a_paused_job_wait() =>
+    public void Due_times_of_a_paused_job_are_pending() =>
         Assert.Equal(
             ["12:01 Unknown - no record", "12:02 Pending - the job is paused", "12:03 Pending - the job is paused"],
             Told(Of(Job(pause: new Pause(Noon.AddMinutes(1), "")), Range(), 0, 3, now: 2_000)));
 
     [Fact]
-    public void Reads_a_skip_by_the_due_times_that_calendars_leave()
+    public void Expands_a_skip_into_the_due_times_after_calendar_moves()
     {
         // The calendar excludes Monday, so Monday's due time moves to today, a Tuesday.
         var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Monday] };
@@ -68,7 +68,7 @@ public sealed class AccountingSpec
     }
 
     [Fact]
-    public void Tells_how_a_due_time_that_was_run_again_ended_last()
+    public void A_rerun_due_time_shows_its_latest_outcome()
     {
         var (failed, again) = (Recorded(1, "n1/1 Failed"), Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill));
         var later = new RecordedExecution(again.Id.Execution, [again with { Result = again.Result with { FinishedAt = Noon.AddMinutes(9) } }]);
@@ -77,13 +77,13 @@ public sealed class AccountingSpec
     }
 
     [Fact]
-    public void Leaves_out_what_a_person_asked_for() =>
+    public void Omits_manual_runs() =>
         Assert.Empty(Of(
             Job("@manually", open: Open(3, trigger: Trigger.Manual)),
             Range([new RecordedExecution(Id(1, "m1"), [Attempt(Id(1, "m1"), "n1/1 Failed", Trigger.Manual)])]), 0, 9, 9));
 
     [Fact]
-    public void Tells_what_follows_a_run_by_hand_from_what_is_due_in_the_same_second()
+    public void Distinguishes_dependents_of_manual_runs_from_scheduled_ones_by_suffix()
     {
         var recorded = Range(
             [new RecordedExecution(Id(1), [Attempt(Id(1), "n1/1 Succeeded", Trigger.After)]), new RecordedExecution(Id(2, "m2"), [Attempt(Id(2, "m2"), "n1/1 Failed", Trigger.After)])],
@@ -96,13 +96,13 @@ public sealed class AccountingSpec
     }
 
     [Fact]
-    public void Lets_a_backfill_speak_for_the_due_time_that_it_runs() =>
+    public void A_backfill_determines_the_outcome_of_its_due_time() =>
         Assert.Equal(
             ["12:01 Succeeded n1 "],
             Told(Of(Job(), Range([new RecordedExecution(Id(1, "b1"), [Attempt(Id(1, "b1"), "n1/1 Succeeded", Trigger.Backfill)])], [Skip(0, 1)]), 0, 1, 9)));
 
     [Fact]
-    public void Lets_an_open_execution_speak_before_what_is_recorded_of_it_and_that_before_a_skip() =>
+    public void An_open_execution_overrides_its_record_which_overrides_a_skip() =>
         Assert.Equal(
             ["12:01 Open n1 armed", "12:02 Failed n1 n1 Failed"],
             Told(Of(Job(open: Open(1, AttemptState.Armed)), Range([Recorded(1, "n2/1 Failed"), Recorded(2, "n1/1 Failed")], [Skip(0, 2)]), 0, 2, 9)));
@@ -112,27 +112,27 @@ public sealed class AccountingSpec
     [InlineData("n2", "n1/1 Succeeded", "n2/1 Failed")]
     [InlineData("n2", "n1/1 Skipped", "n2/1 Succeeded")]
     [InlineData("n2", "n3/1 TimedOut", "n2/1 TimedOut")]
-    public void Names_all_nodes_of_a_success_and_the_one_that_decided_anything_else(string nodes, params string[] attempts) =>
+    public void Names_all_nodes_for_a_success_and_otherwise_the_deciding_node(string nodes, params string[] attempts) =>
         Assert.Equal(nodes, Assert.Single(Of(Job(), Range([Recorded(1, attempts)]), 0, 1, 9)).Node);
 
     [Fact]
-    public void Calls_a_past_due_time_pending_while_the_cursor_is_before_it() =>
+    public void A_past_due_time_beyond_the_cursor_is_pending() =>
         Assert.Equal(
             ["12:01 Unknown - no record", "12:02 Pending - waiting for a node or for the scheduler"],
             Told(Of(Job(cursor: Noon.AddMinutes(1)), Range(), 0, 2, 9)));
 
     [Fact]
-    public void Still_tells_of_a_skip_whose_schedule_can_no_longer_be_read() =>
+    public void Lists_a_skip_whose_schedule_can_no_longer_be_parsed() =>
         Assert.Contains(
             "12:05 Skipped - overlap (due times through here of '@fortnightly', which can no longer be read)",
             Told(Of(Job("@manually"), Range(skips: [Skip(2, 5, "@fortnightly")]), 0, 9, 9)));
 
     [Fact]
-    public void Bounds_a_skip_by_the_range_asked_about() =>
+    public void Clips_a_skip_to_the_requested_range() =>
         Assert.Equal([Noon.AddMinutes(3), Noon.AddMinutes(4)], Of(Job("@manually"), Range(skips: [Skip(-500, 500)]), 2, 4, 9).Select(e => e.Due));
 
     [Fact]
-    public void Refuses_more_due_times_than_it_accounts_for_at_once()
+    public void Rejects_a_range_with_too_many_due_times()
     {
         Assert.Equal(Accounting.MaxEntries, Of(Job(updatedAt: Noon), Range(), 0, Accounting.MaxEntries, 0).Length);
         var error = Assert.Throws<TooManyDueTimesException>(() => Of(Job(updatedAt: Noon), Range(), 0, Accounting.MaxEntries + 1, 0));
@@ -141,7 +141,7 @@ public sealed class AccountingSpec
     }
 
     [Fact]
-    public void Has_one_entry_for_every_due_time_whatever_is_known() =>
+    public void Every_due_time_has_one_entry_for_any_mix_of_records() =>
         Gen.Select(Gen.Int[0, 4].Array[1, 60], Gen.Int[0, 70], Gen.Int[0, 20], (fates, now, changed) => (fates, now, changed)).Seeded().Sample(x =>
         {
             var executions = Minutes(x.fates, 1).Select(m => Recorded(m, "n1/1 Succeeded")).ToArray();

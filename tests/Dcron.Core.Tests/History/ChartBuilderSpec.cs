@@ -12,7 +12,7 @@ public sealed class ChartBuilderSpec
     [InlineData(61, 60, 2)]
     [InlineData(1, 60, 1)]
     [InlineData(2_000, 1, 2_000)]
-    public void Has_as_many_steps_as_the_time_takes(int seconds, int step, int steps)
+    public void Rounds_the_range_up_to_whole_steps(int seconds, int step, int steps)
     {
         var builder = new ChartBuilder(Noon, Noon.AddSeconds(seconds), TimeSpan.FromSeconds(step));
 
@@ -27,7 +27,7 @@ public sealed class ChartBuilderSpec
     [InlineData(60, 0)]
     [InlineData(60, -1)]
     [InlineData(60, 0.5)]
-    public void Refuses_what_makes_no_chart(double seconds, double step) =>
+    public void Rejects_an_invalid_range_or_step(double seconds, double step) =>
         Assert.Throws<ArgumentException>(() => new ChartBuilder(Noon, Noon.AddSeconds(seconds), TimeSpan.FromSeconds(step)));
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class ChartBuilderSpec
     [InlineData(new long[] { 1, 2 }, 1, 2, 2)]
     [InlineData(new long[] { 999, 1_234, 12_345, 123_456, 1_234_567, 99_999_999 }, 12_300, 99_990_000, 99_990_000)]
     [InlineData(new long[] { -7, 0, 3 }, 0, 3, 3)]
-    public void Sums_lateness_up_in_three_digits(long[] lateness, int median, int p99, int worst)
+    public void Summarizes_lateness_percentiles_with_reduced_precision(long[] lateness, int median, int p99, int worst)
     {
         var builder = new ChartBuilder(Noon, Noon.AddMinutes(1), TimeSpan.FromMinutes(1));
         foreach (var late in lateness) builder.Add(0, Outcome.Succeeded, late, 1);

@@ -29,7 +29,7 @@ public sealed class CooldownViewsSpec
     [InlineData("'schedule':'@manually','overlap':'skip','cooldown':'10m'", "applies only to timed schedules")]
     [InlineData("'schedule':'@reboot','overlap':'skip','cooldown':'10m'", "applies only to timed schedules")]
     [InlineData("'after':{'jobs':['b']},'overlap':'skip','cooldown':'10m'", "applies only to timed schedules")]
-    public void Accepts_it_only_where_it_works(string fields, string problem)
+    public void A_cooldown_requires_a_valid_duration_a_timed_schedule_and_overlap_skip(string fields, string problem)
     {
         using var json = JsonDocument.Parse(("{'name':'a','work':{'kind':'noop'}," + fields + "}").Replace('\'', '"'));
 
@@ -38,7 +38,7 @@ public sealed class CooldownViewsSpec
     }
 
     [Fact]
-    public void Needs_format_3_leaves_the_fast_path_and_is_named_in_a_crontab_export()
+    public void A_cooldown_needs_format_3_and_excludes_the_fast_path_and_crontab_export()
     {
         Assert.Equal(("cooldown", "cooldown"), (JobFormats.Format3Feature(Cooling), JobFields.OffFastPath.FirstSet(Cooling)));
         Assert.Contains("a crontab cannot express overlap, cooldown", CrontabWriter.Write([Cooling], system: false).Text, StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class CooldownViewsSpec
     }
 
     [Fact]
-    public void Reports_and_backfills_do_not_count_its_skips_as_missed()
+    public void Reports_and_backfills_do_not_count_cooldown_skips_as_missed()
     {
         var (recorded, now) = (Range(skips: [Skip(0, 2, reason: Reason), Skip(2, 3, reason: "misfire: away")]), Noon.AddHours(1));
 

@@ -23,7 +23,7 @@ public sealed class ExecutionFactsSpec
     [InlineData("n1/1 Failed, n1/2 Succeeded", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")]
     [InlineData("n1/1 Failed, n1/2 Succeeded", "", "Succeeded")]
     [InlineData("n1/1 Succeeded", "closed n1/1 Lost", "Succeeded")] // a late result from the node overrides Lost
-    public void Tells_an_outcome_only_of_what_is_closed_and_then_that_of_all_attempts(string recorded, string known, string told)
+    public void Only_a_closed_execution_has_an_outcome_which_combines_all_attempts(string recorded, string known, string told)
     {
         var word = known.Split(' ')[0];
         var view = ExecutionFacts.Of(Recorded(recorded), word == "open" ? Known(known[4..]) : null, word == "closed" ? Known(known[6..]) : null);
@@ -32,7 +32,7 @@ public sealed class ExecutionFactsSpec
     }
 
     [Fact]
-    public void Does_not_take_output_that_is_on_its_way_for_none()
+    public void Output_that_is_not_recorded_yet_is_null_rather_than_empty()
     {
         var view = ExecutionFacts.Of(Recorded("n1/1 Failed"), open: null, Known("n1/1 Failed, n1/2 Succeeded"))!;
 
@@ -41,7 +41,7 @@ public sealed class ExecutionFactsSpec
 
     // Attempts are reported and recorded in any order, while a client keeps reading first the history and then the scheduler.
     [Fact]
-    public void Never_tells_an_outcome_that_changes_nor_loses_an_execution_whatever_comes_first()
+    public void Outcomes_are_stable_and_executions_stay_visible_in_any_event_order()
     {
         for (var seed = 0; seed < 2000; seed++)
         {
@@ -75,7 +75,7 @@ public sealed class ExecutionFactsSpec
     }
 
     [Fact]
-    public void Shows_what_has_just_ended_in_its_place_in_the_list_before_it_is_recorded()
+    public void Lists_a_finished_execution_in_order_before_it_is_recorded()
     {
         var page = ExecutionFacts.PageOf(
             new Page<RecordedExecution>([At(0, "n1/1 Failed"), At(-2, "n1/1 Succeeded")], "more"),
@@ -89,7 +89,7 @@ public sealed class ExecutionFactsSpec
     }
 
     [Fact]
-    public void Accounts_for_what_has_just_ended_before_it_is_recorded()
+    public void Accounting_includes_a_finished_execution_before_it_is_recorded()
     {
         var range = ExecutionFacts.Whole(new RecordedRange([At(0, "n1/1 Failed")], []), [Ended(0, "n1/1 Failed, n1/2 Succeeded"), Ended(-1, "n1/1 Lost"), Ended(-9, "n1/1 Lost")], Noon.AddMinutes(-5), Noon);
 
@@ -97,7 +97,7 @@ public sealed class ExecutionFactsSpec
     }
 
     [Fact]
-    public void Does_not_take_a_jitter_for_lateness_before_the_record_is_there()
+    public void Jitter_is_not_counted_as_lateness_before_the_record_exists()
     {
         var started = new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(81), Noon.AddSeconds(90));
         var ended = Known("") with { Attempts = [new AttemptView(new AttemptId(Id, "n1", 1), AttemptState.Ended, Noon.AddSeconds(80), started.StartedAt, started)] };

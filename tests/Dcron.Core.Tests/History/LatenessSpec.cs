@@ -16,16 +16,16 @@ public sealed class LatenessSpec
     private static readonly ExecutionId Execution = ExecutionId.Scheduled(JobId.Of("j"), Noon);
 
     [Fact]
-    public void Is_that_of_the_first_attempt_that_started() =>
+    public void Lateness_is_that_of_the_first_attempt_that_started() =>
         Assert.Equal(TimeSpan.FromSeconds(2), Lateness.Of(new RecordedExecution(Execution, [Record(1, toStart: 0, started: null), Record(2, 90, 92), Record(3, 150, 151)])));
 
     // Records of earlier releases have no intended start time.
     [Fact]
-    public void Counts_from_the_due_time_where_nothing_else_is_known() =>
+    public void Counts_from_the_due_time_without_an_intended_start_time() =>
         Assert.Equal(TimeSpan.FromSeconds(92), Lateness.Of(new RecordedExecution(Execution, [Record(1, null, 92)])));
 
     [Fact]
-    public void Is_not_known_of_what_never_started() => Assert.Null(Lateness.Of(new RecordedExecution(Execution, [Record(1, 0, null)])));
+    public void Lateness_is_null_if_no_attempt_started() => Assert.Null(Lateness.Of(new RecordedExecution(Execution, [Record(1, 0, null)])));
 
     [Theory]
     [InlineData(OverlapPolicy.Allow, 20, null, null)]
@@ -35,7 +35,7 @@ public sealed class LatenessSpec
     [InlineData(OverlapPolicy.Queue, 40, 30, 40)]
     [InlineData(OverlapPolicy.Queue, -20, null, null)]
     [InlineData(OverlapPolicy.Allow, 20, -30, null)]
-    public void A_wait_for_a_turn_or_a_slot_is_none(OverlapPolicy overlap, int lastEnded, int? askedForSlot, int? turn)
+    public void Waiting_for_an_earlier_run_or_a_slot_is_not_lateness(OverlapPolicy overlap, int lastEnded, int? askedForSlot, int? turn)
     {
         var job = Story.Definition("@every 60s") with { Overlap = overlap };
         ImmutableArray<LastOutcome> last = [new(Execution, Outcome.Succeeded, "", Noon.AddSeconds(lastEnded))];

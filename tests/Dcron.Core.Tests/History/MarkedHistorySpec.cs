@@ -31,7 +31,7 @@ public sealed class MarkedHistorySpec
     }
 
     [Fact]
-    public void A_backfill_does_not_run_it()
+    public void A_backfill_skips_a_marked_due_time()
     {
         var plan = BackfillPlan.Of(Job, new RecordedRange([Run("", null, Outcome.Skipped, 0, 0), Mark("")], []), Due, Due, Now);
 
@@ -39,7 +39,7 @@ public sealed class MarkedHistorySpec
     }
 
     [Fact]
-    public void The_reason_is_shown_as_it_was_typed_and_a_failure_cannot_pass_for_a_mark()
+    public void The_reason_is_shown_verbatim_and_a_failure_is_never_a_mark()
     {
         var reason = StoredReason.Mark("", "overlap: 'a' was still open");
 

@@ -30,7 +30,7 @@ public sealed class WatchedViewsSpec
     }
 
     [Fact]
-    public void A_due_time_that_its_node_has_no_record_of_is_not_a_skip()
+    public void A_due_time_without_a_node_record_is_unknown_rather_than_skipped()
     {
         var job = Line("a") with { Cursor = Later };
         var gap = new SkipRecord(job.Definition.Name, Now, Later, "node a has no record of this due time; it may have run", "0 * * * *", null, Later);
@@ -88,7 +88,7 @@ public sealed class WatchedViewsSpec
     }
 
     [Fact]
-    public void Bulk_changes_leave_watched_jobs_out_but_pause_them()
+    public void Bulk_changes_can_pause_watched_jobs_but_not_edit_or_delete_them()
     {
         JobView[] jobs = [Line("a", once: true)];
         var spread = Spread.Of(With(jobs), jobs, _ => true, Now.AddMinutes(50), Now);
@@ -105,7 +105,7 @@ public sealed class WatchedViewsSpec
     [InlineData("Failed Succeeded Failed Succeeded", true, "")]
     [InlineData("Failed Succeeded Lost Failed Cancelled", true, "failed")]
     [InlineData("Failed Succeeded Failed Failed", false, "failed recovered failed")]
-    public void An_upload_alerts_only_on_its_last_result(string outcomes, bool isUpload, string expected)
+    public void Results_uploaded_after_an_outage_alert_only_on_the_last_one(string outcomes, bool isUpload, string expected)
     {
         var (all, told, watch) = (outcomes.Split(' '), new List<Alert>(), (Watch?)null);
         var reconnected = Now.AddHours(all.Length).AddMinutes(30);

@@ -16,10 +16,10 @@ public sealed class WhySpec
     private static readonly DateTimeOffset Now = Noon.AddMinutes(30);
 
     [Fact]
-    public void Says_nothing_of_a_job_that_would_run() => Assert.Empty(NotNow(Due()));
+    public void Reports_no_blockers_for_a_runnable_job() => Assert.Empty(NotNow(Due()));
 
     [Fact]
-    public void Says_who_paused_the_job_since_when_and_how_it_ends()
+    public void Reports_who_paused_the_job_when_and_how_it_resumes()
     {
         Assert.Equal(
             ["The job was paused at 2026-11-24T12:00:00Z by ada (migration). To resume it, run 'dcron job resume backup'."],
@@ -50,11 +50,11 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Says_that_it_is_quarantined() =>
+    public void Reports_a_quarantined_job() =>
         Assert.StartsWith("The job is quarantined: bad", NotNow(Due() with { Fault = "bad" })[0]);
 
     [Fact]
-    public void Says_which_tags_nobody_has()
+    public void Explains_why_no_node_matches_the_tags()
     {
         var job = With(d => d with { Target = new Target(NoTags.Add("gpu", "yes"), 1) });
 
@@ -64,7 +64,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Says_what_an_execution_waits_for_and_its_place_in_the_queue()
+    public void Reports_the_wait_reason_and_queue_position_of_an_execution()
     {
         var open = Open(1, AttemptState.Unplaced);
         var waiting = open with { Attempts = [open.Attempts[0] with { Reason = "it waits for a slot of pool=db" }] };
@@ -75,7 +75,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Says_that_what_runs_keeps_a_job_that_skips_overlap_from_running() =>
+    public void Reports_a_running_execution_as_a_blocker_under_overlap_skip() =>
         Assert.Contains("has been running on n1", Assert.Single(NotNow(With(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] })));
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class WhySpec
     [InlineData(AttemptState.Running, OverlapPolicy.Skip, " The overlap policy 'skip' skips runs meanwhile.")]
     [InlineData(AttemptState.Armed, OverlapPolicy.Queue, "")]
     [InlineData(AttemptState.Revoking, OverlapPolicy.Allow, " No further runs are planned until then.")]
-    public void Says_until_when_an_attempt_is_awaited(AttemptState state, OverlapPolicy overlap, string meanwhile)
+    public void Reports_the_deadline_of_an_attempt_awaiting_its_node(AttemptState state, OverlapPolicy overlap, string meanwhile)
     {
         var open = Open(1, state);
         var awaited = open with { Attempts = [open.Attempts[0] with { Reason = "node n1 is away", AwaitedUntil = Now.AddMinutes(1) }] };
@@ -104,7 +104,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Says_that_a_job_which_it_runs_after_does_not_exist()
+    public void Reports_a_missing_upstream_job()
     {
         var after = new AfterSchedule([JobId.Of("load"), JobId.Of("check")], AfterOn.Success, AfterJoin.All);
 
@@ -131,7 +131,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Says_nothing_where_something_was_due() =>
+    public void Gives_no_explanation_when_the_instant_was_a_due_time() =>
         Assert.Empty(Why.NothingDue(Due(), [new AccountingEntry(Noon, "Succeeded", "", "n1", Id(0))], Noon.AddMilliseconds(400)));
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class WhySpec
     [InlineData("* * * * *", 20)]
     [InlineData("0 3 * * *", 9)] // it was made nine days ago
     [InlineData("*/5 * * * * *", 20)]
-    public void Looks_back_as_far_as_the_latest_due_times(string schedule, int expected)
+    public void The_default_range_covers_the_latest_20_due_times(string schedule, int expected)
     {
         var job = Job(schedule, updatedAt: Noon.AddDays(-9));
 
@@ -158,7 +158,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Looks_from_the_due_time_before_an_instant_to_the_one_behind_it()
+    public void The_range_around_an_instant_spans_the_adjacent_due_times()
     {
         var (after, through) = Why.RangeOf(Due(), new WhyQuestion(Noon.AddSeconds(30), null, null), Now);
 
@@ -166,7 +166,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Asks_nothing_of_the_schedule_of_a_quarantined_job()
+    public void Does_not_evaluate_the_schedule_of_a_quarantined_job()
     {
         var job = Due() with { Fault = "bad" };
 
@@ -175,7 +175,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Tells_the_candidates_of_when_it_was_decided_and_leaves_out_where_a_retry_may_not_go()
+    public void Lists_the_candidates_at_planning_time_excluding_nodes_barred_for_a_retry()
     {
         var job = With(d => d with { Retry = new RetryPolicy(2, TimeSpan.FromSeconds(1), 1, TimeSpan.FromHours(1)) { OtherNode = true } });
         var book = Book(job, Able("n1"), Able("n2"), Able("n3") with { At = Noon.AddMinutes(5) });
@@ -190,7 +190,7 @@ public sealed class WhySpec
     }
 
     [Fact]
-    public void Does_not_guess_the_candidates_of_before_the_job_was_changed()
+    public void Omits_candidates_for_runs_planned_before_the_last_edit()
     {
         var recorded = Recorded(1, "n1/1 Failed");
         var planned = recorded with { Attempts = [recorded.Attempts[0] with { PlannedAt = Noon.AddSeconds(45) }] };

@@ -17,14 +17,14 @@ public sealed class DuePlanSpec
         AssertPlan([4, 5, 4], [Job("a", "*/15 * * * *"), Job("b", "30 13 * * *"), Job("c", "@manually")], Noon.AddSeconds(-1));
 
     [Fact]
-    public void Leaves_out_what_is_past() => AssertPlan([1, 4, 4], [Job("a", "*/15 * * * *")], Noon.AddMinutes(30));
+    public void Omits_past_due_times() => AssertPlan([1, 4, 4], [Job("a", "*/15 * * * *")], Noon.AddMinutes(30));
 
     [Fact]
-    public void Leaves_out_what_is_paused_as_long_as_it_is() =>
+    public void Omits_due_times_during_a_pause() =>
         AssertPlan([0, 2, 4], [Job("a", "*/15 * * * *", new Pause(Noon, "") { Until = Noon.AddMinutes(90) }), Job("b", "* * * * *", new Pause(Noon, ""))], Noon);
 
     [Fact]
-    public void Leaves_out_what_a_calendar_excludes_and_what_has_expired()
+    public void Omits_excluded_and_expired_due_times()
     {
         var lunch = new CalendarDefinition { Name = CalendarId.Of("lunch"), Dates = [new DateOnly(2026, 11, 24)] };
         var excluded = Job("a", "* * * * *").Job with { Calendars = [lunch.Name] };
@@ -34,7 +34,7 @@ public sealed class DuePlanSpec
     }
 
     [Fact]
-    public void Gives_jobs_of_the_same_text_each_its_own_due_times()
+    public void Jobs_with_the_same_hashed_schedule_get_their_own_due_times()
     {
         var jobs = Enumerable.Range(0, 200).Select(i => Job("job-" + i, "H * * * *")).ToList();
         var expected = new int[180];
@@ -46,7 +46,7 @@ public sealed class DuePlanSpec
     }
 
     [Fact]
-    public void Looks_at_no_more_due_times_than_it_may_and_says_how_many_jobs_are_missing()
+    public void Stops_at_the_evaluation_limit_and_counts_the_omitted_jobs()
     {
         var jobs = Enumerable.Range(0, 1_000).Select(i => Job("each-" + i, "@every 1m")).Append(Job("a", "*/2 * * * *")).Append(Job("b", "*/3 * * * *"));
 
@@ -57,7 +57,7 @@ public sealed class DuePlanSpec
     }
 
     [Fact]
-    public void Looks_no_further_within_one_job_and_tells_no_part_of_it()
+    public void Omits_a_job_entirely_if_it_exceeds_the_evaluation_limit()
     {
         var plan = DuePlan.Of([Job("each", "@every 1s"), Job("a", "@manually")], Noon, TimeSpan.FromDays(366), 10, Noon, most: 1_000);
 
@@ -65,7 +65,7 @@ public sealed class DuePlanSpec
     }
 
     [Fact]
-    public void Looks_no_further_where_a_calendar_excludes_day_after_day()
+    public void Terminates_when_a_calendar_excludes_every_day()
     {
         var always = new CalendarDefinition { Name = CalendarId.Of("always"), Weekly = [.. Enum.GetValues<DayOfWeek>()] };
         var never = Job("a", "* * * * *").Job with { Calendars = [always.Name] };
@@ -76,7 +76,7 @@ public sealed class DuePlanSpec
     }
 
     [Fact]
-    public void Ends_when_nobody_wants_it_any_more()
+    public void Stops_when_cancelled()
     {
         using var left = new CancellationTokenSource();
         IEnumerable<(JobDefinition, Pause?)> Jobs()

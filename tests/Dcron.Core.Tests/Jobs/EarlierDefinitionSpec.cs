@@ -7,7 +7,7 @@ namespace Dcron.Core.Tests.Jobs;
 public sealed class EarlierDefinitionSpec
 {
     [Fact]
-    public void Keeps_the_last_definitions_newest_first_and_not_what_changed_nothing()
+    public void Keeps_the_latest_definitions_newest_first_and_ignores_unchanged_saves()
     {
         var story = Story.Of("0 0 * * *");
         for (var i = 1; i <= 13; i++)
@@ -23,7 +23,7 @@ public sealed class EarlierDefinitionSpec
     }
 
     [Fact]
-    public void Keeps_none_that_differed_in_words_alone()
+    public void Keeps_no_definition_that_differs_only_in_description_or_labels()
     {
         var story = Story.Of("@hourly");
         for (var build = 1; build <= 3; build++) story.Put(Story.Definition("@hourly") with { Description = $"Build {build}", Labels = story.Job.Definition.Labels.SetItem("build", $"{build}") });
@@ -35,7 +35,7 @@ public sealed class EarlierDefinitionSpec
     }
 
     [Fact]
-    public void Keeps_fewer_where_they_are_large_but_always_the_last()
+    public void Keeps_fewer_large_definitions_but_always_the_latest()
     {
         var story = Story.Of("@hourly");
         foreach (var size in (int[])[30_000, 30_001, 30_002, 500_000]) story.Put(Story.Definition("@hourly") with { Work = new ShellWork { Command = new string('x', size) } });
@@ -48,7 +48,7 @@ public sealed class EarlierDefinitionSpec
     }
 
     [Fact]
-    public void A_new_job_of_the_same_name_has_none()
+    public void A_recreated_job_has_no_earlier_definitions()
     {
         var story = Story.Of("@hourly");
         story.Put(Story.Definition("@daily"));

@@ -19,7 +19,7 @@ public sealed class InputInheritanceSpec
     [InlineData("dry_run=true removed=a", "", "dry_run=true")]
     [InlineData("db_password=***", "db_password=x", "db_password=x")]
     [InlineData(null, "dry_run=true note=a db_password=x", "dry_run=true note=a db_password=x")]
-    public void A_rerun_inherits_what_it_is_not_given(string? replaced, string requested, string expected)
+    public void A_rerun_inherits_the_inputs_that_it_does_not_specify(string? replaced, string requested, string expected)
     {
         var job = Story.Definition("@manually") with { Inputs = [DryRun, Note, Password] };
 
@@ -63,7 +63,7 @@ public sealed class InputInheritanceSpec
     }
 
     [Fact]
-    public void Inputs_pass_a_skipped_job_and_wait_for_the_end_of_a_pause()
+    public void Inputs_propagate_through_a_skipped_job_and_survive_a_pause()
     {
         var chain = Start("dry_run=true", DryRun);
         chain.Ask(new JobCommand.Put(Story.After(AfterOn.Done, AfterJoin.All, "middle") with

@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests.Jobs;
 public sealed class ParentOutboxSpec
 {
     [Fact]
-    public void Owes_its_followers_every_end_until_they_know_of_it()
+    public void Keeps_each_result_until_every_dependent_job_acknowledges_it()
     {
         var story = new Story { Followers = [JobId.Of("x"), JobId.Of("y")] };
         story.Put(Story.Definition("@every 60s"));
@@ -24,7 +24,7 @@ public sealed class ParentOutboxSpec
     }
 
     [Fact]
-    public void Keeps_no_more_than_a_thousand_ends_for_one_that_cannot_hear()
+    public void Keeps_at_most_1000_results_for_an_unresponsive_dependent_job()
     {
         var story = new Story { Followers = [JobId.Of("x")] };
         story.Put(Story.Definition("@every 1s"));
@@ -39,7 +39,7 @@ public sealed class ParentOutboxSpec
     }
 
     [Fact]
-    public void Is_kept_after_its_deletion_until_its_followers_know()
+    public void A_deleted_job_is_kept_until_its_results_are_acknowledged()
     {
         var story = new Story { Followers = [JobId.Of("x")] };
         story.Put(Story.Definition("@every 60s"));

@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests.Jobs;
 public sealed class RecentOutcomesSpec
 {
     [Fact]
-    public void Keeps_the_last_twenty_whatever_they_are() =>
+    public void Keeps_the_last_twenty_outcomes() =>
         Gen.Enum<Outcome>().Array[0, 50].Seeded().Sample(all =>
         {
             var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.With(outcome));
@@ -18,7 +18,7 @@ public sealed class RecentOutcomesSpec
         });
 
     [Fact]
-    public void Follows_the_executions_of_a_job_beyond_those_that_are_told_of()
+    public void Tracks_more_outcomes_than_the_detailed_list_of_last_runs()
     {
         var story = new Story();
         story.Put(Story.Definition("@every 60s"));

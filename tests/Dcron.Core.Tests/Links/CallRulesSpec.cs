@@ -15,7 +15,7 @@ public sealed class CallRulesSpec
     [InlineData("web", "api", 1L << 40, "eu", "lacks the executor role")]
     [InlineData("web", "executor", 17, "eu", "claims the identity of another node")]
     [InlineData("web", "executor", 1L << 40, "e\tu", "control characters")]
-    public void Holds_a_caller_to_its_certificate(string name, string role, long process, string tag, string why)
+    public void A_connecting_executor_must_match_its_certificate(string name, string role, long process, string tag, string why)
     {
         var node = Web with { Name = name, Process = new Incarnation(process), Tags = Web.Tags.Add("dc", tag) };
         Assert.Matches(why, CallRules.RefuseCaller(node, new NodeIdentity("c", "web", [role])) ?? "");
@@ -28,7 +28,7 @@ public sealed class CallRulesSpec
     [InlineData("on", true, true, null)]
     [InlineData("barred", false, false, true)]
     [InlineData("full", false, false, false)]
-    public void Holds_it_to_the_roll(string roll, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
+    public void Refuses_a_connection_temporarily_or_permanently_based_on_the_registry(string roll, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
     {
         var listed = roll == "full" ? Web with { Process = default, Address = new string('x', ExecutorRegistry.MaxBytes) } : Web;
         var known = ExecutorRegistry.Empty.With(
@@ -44,7 +44,7 @@ public sealed class CallRulesSpec
     [InlineData("a 1 a, a", "a")]
     // A partitioned remnant cannot confirm alone, even after the connection to the new term's gateway has broken.
     [InlineData("a 1 ab, x 2 x, x, a 1 ab", "xab")]
-    public void An_executor_needs_the_word_of_all_whom_its_hubs_see(string story, string needed)
+    public void A_lease_needs_confirmation_from_every_scheduler_node_that_gateways_see(string story, string needed)
     {
         var views = new GatewayViews();
         foreach (var step in story.Split(", "))
@@ -60,7 +60,7 @@ public sealed class CallRulesSpec
     [InlineData(false, 0, true)]
     [InlineData(false, 1, false)]
     [InlineData(true, 0, false)]
-    public void One_from_before_a_founding_may_follow_scheduler_nodes_that_are_not_known_to_be_dead(bool allWereDead, long admittedUnder, bool may)
+    public void An_executor_may_follow_old_schedulers_that_survived_the_cluster_being_reformed(bool allWereDead, long admittedUnder, bool may)
     {
         var list = MemberList.First("c", "dcron", new ListChange("", ListChangeKind.Founded, "a", "", default, []) { Free = allWereDead });
         Assert.Equal(may, (Web with { ListNumber = admittedUnder }).MayFollowOthers(list));

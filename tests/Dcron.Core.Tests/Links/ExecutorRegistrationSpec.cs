@@ -47,7 +47,7 @@ public sealed class ExecutorRegistrationSpec
     [InlineData("CC? 60", "unheard")]
     [InlineData("MFM 1", "stopped")]
     [InlineData("HDH 1", "barred")]
-    public void Judges_by_what_the_hubs_tell(string story, string expected)
+    public void Derives_the_executor_status_from_gateway_reports(string story, string expected)
     {
         Admit(Web);
         foreach (var part in story.Split(", "))
@@ -60,7 +60,7 @@ public sealed class ExecutorRegistrationSpec
     }
 
     [Fact]
-    public void Waits_for_the_executors_own_warrant_where_that_is_longer()
+    public void Waits_for_the_lease_of_the_executor_if_it_is_longer()
     {
         Admit(Web with { Warrant = TimeSpan.FromSeconds(20) });
         Pass("MMM", 27);
@@ -72,7 +72,7 @@ public sealed class ExecutorRegistrationSpec
     [Theory]
     [InlineData("MMM", true)]
     [InlineData("MMH", false)]
-    public void Gives_a_name_to_a_new_process_only_when_nobody_hears_the_old(string hubs, bool isReplaced)
+    public void A_new_process_takes_a_name_only_if_the_old_one_is_unreachable(string hubs, bool isReplaced)
     {
         Admit(Web);
         Pass(hubs, 1, new LinkCall(Next, 0, 0));
@@ -81,14 +81,14 @@ public sealed class ExecutorRegistrationSpec
     }
 
     [Fact]
-    public void Admits_one_of_two_that_call_by_one_name()
+    public void Admits_only_one_of_two_executors_with_the_same_name()
     {
         Pass("HHH", 3, new LinkCall(Web, 0, 0), new LinkCall(Next, 0, 0));
         Assert.Single(call.Roll.Nodes);
     }
 
     [Fact]
-    public void Bars_one_that_comes_back_with_its_ticket_and_gives_no_ticket_twice()
+    public void Bars_a_removed_executor_that_returns_and_never_reuses_a_ticket()
     {
         Admit(Web);
         var admitted = call.Roll.Nodes[Web.Process];
@@ -100,7 +100,7 @@ public sealed class ExecutorRegistrationSpec
     }
 
     [Fact]
-    public void Bars_one_that_has_obeyed_a_later_term_than_the_store_knows()
+    public void Bars_an_executor_that_has_seen_a_later_term_than_the_store()
     {
         Admit(Web);
         Pass("MMM", 1, new LinkCall(Web with { Ticket = 1 }, Term: 8, 0));

@@ -9,7 +9,7 @@ public sealed class NameClashesSpec
     private readonly NameClashes clashes = new(Timeouts);
 
     [Fact]
-    public void Reports_a_clone_until_it_stops_calling()
+    public void Reports_a_duplicate_node_name_until_the_duplicate_stops_connecting()
     {
         Pass(30, isCalling: true);
         Assert.Contains("10.0.0.7", clashes.Problems["web"], StringComparison.Ordinal);

@@ -13,7 +13,7 @@ public sealed class PulsePaceSpec
     [InlineData(3600, Never, Never, "0 10")]
     [InlineData(15, 8, Never, "0 5 8 9 10")]
     [InlineData(15, Never, 2, "0 2 7")]
-    public void Asks_three_times_a_warrant_and_at_once_without_one_or_when_the_clock_is_set(int lease, int lapses, int clockIsSet, string seconds)
+    public void Renews_three_times_per_lease_and_immediately_after_expiry_or_clock_jumps(int lease, int lapses, int clockIsSet, string seconds)
     {
         var pace = new PulsePace(PulsePace.SecondsFor(TimeSpan.FromSeconds(lease)));
 

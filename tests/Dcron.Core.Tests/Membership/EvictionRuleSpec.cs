@@ -21,7 +21,7 @@ public sealed class EvictionRuleSpec
     [InlineData("s1:unreachable", "+s2 -s3", false, EvictionVerdict.Stranded)]
     [InlineData("s1:unreachable s2:down", "+s2", false, EvictionVerdict.Stranded)] // a new process has the address of s2
     [InlineData("", "+s2", false, EvictionVerdict.Stranded)]
-    public void Judges_a_round_of_answers(string known, string answered, bool isQuarantined, EvictionVerdict verdict)
+    public void Derives_the_verdict_from_the_answers_of_scheduler_nodes(string known, string answered, bool isQuarantined, EvictionVerdict verdict)
     {
         var schedulers = Words(known).Select(w => new KnownScheduler(w[..2], IsDown: w[2..] == ":down", IsReachable: w[2..] != ":unreachable"));
         var answers = Words(answered).Select(w => new MembershipAnswer(w[1..], IsMember: w[0] == '+'));

@@ -9,7 +9,7 @@ public sealed class GossipSplitSpec
     private static readonly ListedNode A = Node("a"), B = Node("b");
 
     [Fact]
-    public void The_first_node_downs_a_live_node_that_its_gossip_never_shows_and_does_not_free_its_work()
+    public void The_first_node_downs_a_node_missing_from_gossip_without_releasing_its_work()
     {
         var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A) }.Beats(B, moves: true);
 
@@ -22,7 +22,7 @@ public sealed class GossipSplitSpec
     }
 
     [Fact]
-    public void A_node_that_does_not_know_the_first_node_ends()
+    public void A_node_stops_if_its_gossip_lacks_the_first_node()
     {
         var story = new ListStory(A) { List = ListOf(B, A), Gossip = Sees(A) }.Beats(B, moves: true);
 
@@ -32,7 +32,7 @@ public sealed class GossipSplitSpec
     }
 
     [Fact]
-    public void A_node_that_gossip_shows_late_stays()
+    public void A_node_that_appears_late_in_gossip_stays_a_member()
     {
         var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A) }.Beats(B, moves: true);
         Assert.Null(story.Until(9));
@@ -43,7 +43,7 @@ public sealed class GossipSplitSpec
     }
 
     [Fact]
-    public void A_node_that_stays_joining_among_reachable_members_ends()
+    public void A_node_stuck_joining_among_reachable_members_stops()
     {
         var story = JoiningBesideAnExecutor();
 
@@ -63,7 +63,7 @@ public sealed class GossipSplitSpec
     }
 
     [Fact]
-    public void A_joining_node_starts_counting_again_after_a_store_outage()
+    public void The_joining_timeout_restarts_after_a_store_outage()
     {
         var story = JoiningBesideAnExecutor();
         Assert.Null(story.Until(20));
