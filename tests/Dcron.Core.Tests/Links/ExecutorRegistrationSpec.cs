@@ -107,9 +107,16 @@ public sealed class ExecutorRegistrationSpec
         Assert.Contains("restore", call.Roll.Barred[Web.Process]);
     }
 
-    private string Standing => ends is [var end] ? (end.StoppedBy is null ? "gone" : "stopped")
-        : call.Roll.Barred.ContainsKey(Web.Process) ? "barred"
-        : route is { } hub ? $"by {hub}" : "unheard";
+    private string Standing
+    {
+        get
+        {
+            if (ends is [var end]) return end.StoppedBy is null ? "gone" : "stopped";
+            if (call.Roll.Barred.ContainsKey(Web.Process)) return "barred";
+
+            return route is { } hub ? $"by {hub}" : "unheard";
+        }
+    }
 
     private static ExecutorRegistration New() => new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
 
