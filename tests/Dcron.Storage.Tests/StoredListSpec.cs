@@ -3,7 +3,7 @@ using Dcron.Storage.Formats;
 
 namespace Dcron.Storage.Tests;
 
-/// <summary>The texts are those that the first version with a list has stored: they open in every later one.</summary>
+/// <summary>The JSON here was stored by the first version with a membership table. Every later version must be able to read it.</summary>
 public sealed class StoredListSpec
 {
     private const string List =

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Suite;
 
-/// <summary>Of the whole machine, because nodes and servers outlive their parents. Zero outside Linux.</summary>
+/// <summary>CPU ticks of the whole machine, because nodes and servers outlive their parent processes. Zero outside Linux.</summary>
 internal readonly record struct CpuTicks(long Busy, long All)
 {
     public static CpuTicks Read()
@@ -14,7 +14,7 @@ internal readonly record struct CpuTicks(long Busy, long All)
         return new CpuTicks(ticks.Sum() - idle - waitingForDisk, ticks.Sum());
     }
 
-    /// <summary>Null: unknown.</summary>
+    /// <summary>The CPU usage since this reading, or null if it is unknown.</summary>
     public long? BusyPercentSince()
     {
         var now = Read();

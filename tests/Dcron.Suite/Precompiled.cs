@@ -3,12 +3,12 @@ using System.Reflection.PortableExecutable;
 
 namespace Dcron.Suite;
 
-/// <summary>Publishing has compiled the libraries to machine code. Tests that get those files need not do it again, in each process that they start.</summary>
+/// <summary>Gives tests the ReadyToRun libraries from publishing, so that the processes they start need not JIT-compile them again.</summary>
 internal static class Precompiled
 {
     private static readonly string[] Published = ["dcrond", "dcron"];
 
-    /// <summary>Replaces each library of a folder by the published one that was made from the very same build of it.</summary>
+    /// <summary>Replaces each library in a directory with the published copy of the same build.</summary>
     public static void CopyInto(string folder, string artifacts = "artifacts")
     {
         foreach (var published in Published.SelectMany(program => Directory.GetFiles(Path.Combine(artifacts, program), "*.dll")))

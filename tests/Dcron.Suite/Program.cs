@@ -1,6 +1,6 @@
 using Dcron.Suite;
 
-// Builds and runs the tests for build.sh and build.ps1, from the root of the repository. Its last line is the sum.
+// Builds and runs the tests for build.sh and build.ps1, from the repository root. The last line of output has the totals.
 if (Directory.Exists(Step.Logs)) Directory.Delete(Step.Logs, recursive: true);
 Directory.CreateDirectory(Step.Logs);
 Console.WriteLine($"Logs and complete results: {Step.Logs}");

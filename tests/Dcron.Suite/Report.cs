@@ -2,14 +2,14 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Suite;
 
-/// <summary>Prints results as they arrive, and at the end the time of each stage, the slowest specs, the skips, the failures and the sum.</summary>
+/// <summary>Prints results as they arrive, and finally the stage times, slowest specs, skips, failures and totals.</summary>
 internal sealed class Report
 {
     private readonly ConcurrentQueue<Result> results = [];
     private readonly List<string> stages = [];
 
-    /// <summary>Runs the lanes side by side.</summary>
-    /// <returns>Whether nothing has failed so far.</returns>
+    /// <summary>Runs the lanes concurrently.</summary>
+    /// <returns>True if nothing has failed so far.</returns>
     public async Task<bool> StageAsync(string name, params Func<Task>[] lanes)
     {
         Console.WriteLine($"== {name}");
@@ -17,7 +17,7 @@ internal sealed class Report
         await Task.WhenAll(lanes.Select(lane => lane()));
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
 
-        // A stage with little CPU use waits; one with much computes.
+        // CPU usage shows whether a stage is waiting or computing.
         var cpu = before.BusyPercentSince() is { } busy ? $", {busy,3} % CPU" : "";
         stages.Add($"{seconds,6:0} s{cpu}: {name}");
         return results.All(result => result.Failed == 0);
@@ -39,7 +39,7 @@ internal sealed class Report
         var skips = results.SelectMany(result => result.Skips).ToList();
         Section("Skipped", skips.CountBy(reason => reason).Select(reason => $"{reason.Value,6}: {reason.Key}"));
 
-        // Last, for readers who see only the end of the output.
+        // Failures come last, for readers who see only the end of the output.
         var failures = results.SelectMany(result => result.Failures).ToList();
         foreach (var line in failures.SelectMany(failure => $"\n{failure}".Split('\n'))) Console.WriteLine(line[..Math.Min(line.Length, 400)]);
         foreach (var failure in failures) Console.WriteLine($"FAILED {failure.Split('\n', ';')[0]}");

@@ -5,7 +5,7 @@ internal sealed record Result(string Name, int Passed, int Failed, TimeSpan Took
 {
     public const int LinesOfAFailure = 16;
 
-    /// <summary>The first line of each says what has failed.</summary>
+    /// <summary>Failure messages. The first line of each names the failed test or step.</summary>
     public IReadOnlyList<string> Failures { get; init; } = [];
 
     /// <summary>The reason of each skipped test.</summary>

@@ -7,24 +7,24 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
 {
     public const string Logs = "artifacts/test-results";
 
-    // Each test has a timeout of its own. This one ends a build or a fixture that hangs.
+    // Each test has its own timeout. This one ends a hanging build or fixture.
     private static readonly TimeSpan Limit = Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore" ? Timeout.InfiniteTimeSpan : TimeSpan.FromHours(1);
 
-    /// <summary>Lines that contain this are also printed, as progress.</summary>
+    /// <summary>Output lines that contain this text are also printed as progress.</summary>
     public string? Shows { get; init; }
 
-    /// <summary>The program of a project that has been built.</summary>
+    /// <summary>Creates a step that runs an already built project.</summary>
     public static Step Of(string name, string project, params string[] arguments) =>
         new(name, "dotnet", [Path.Combine(OutputOf(project), Path.GetFileName(project) + ".dll"), .. arguments]);
 
     public static string OutputOf(string project) => Path.Combine(project, "bin", "Release", "net10.0");
 
-    /// <summary>Runs it as one test, which passes with the exit code 0.</summary>
+    /// <summary>Runs the step and counts it as one test, which passes on exit code 0.</summary>
     public async Task<Result> CountAsync()
     {
         var (path, since) = (Path.Combine(Logs, Name + ".log"), TimeProvider.System.GetTimestamp());
         var start = new ProcessStartInfo(Program, Arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
-        // Tests and their nodes live for seconds, so optimizing code a second time pays only for the hottest methods.
+        // Tests and their nodes are short-lived, so tiered recompilation pays off only for the hottest methods.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0x400";
         using var process = Process.Start(start)!;
@@ -39,7 +39,7 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
                 await process.WaitForExitAsync();
             }
 
-            // A server that it has left behind, such as the compiler's, may hold the pipes open.
+            // A server that the step left running, such as the compiler server, may hold the pipes open.
             await copied.WaitAsync(TimeSpan.FromSeconds(2), TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

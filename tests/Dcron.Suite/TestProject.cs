@@ -7,7 +7,7 @@ internal sealed record TestProject(string Name)
 {
     public static TestProject System { get; } = new("Dcron.System.Tests");
 
-    /// <summary>The largest first, so that two at a time end together.</summary>
+    /// <summary>All test projects, largest first, so that two parallel lanes finish at about the same time.</summary>
     public static IReadOnlyList<TestProject> All { get; } =
     [
         .. from folder in new DirectoryInfo("tests").GetDirectories("*.Tests")
@@ -16,10 +16,10 @@ internal sealed record TestProject(string Name)
            select new TestProject(folder.Name),
     ];
 
-    /// <summary>The name of its result and its logs.</summary>
+    /// <summary>The name used for the project's result and log files.</summary>
     public string Title { get; init; } = Name;
 
-    /// <summary>Otherwise it fails if its filter leaves no test.</summary>
+    /// <summary>If false, the run fails when the filter matches no test.</summary>
     public bool MayBeEmpty { get; init; }
 
     public string ProjectFile => $"tests/{Name}/{Name}.csproj";
@@ -39,7 +39,7 @@ internal sealed record TestProject(string Name)
         var parts = (File.Exists(trx) ? XDocument.Load(trx).Descendants() : []).ToLookup(element => element.Name.LocalName);
         var tests = parts["UnitTestResult"];
         var (passed, failed) = (WithOutcome("Passed").Count(), WithOutcome("Failed").Count());
-        // A run that crashed, or that found no test, is a failure that no counter shows.
+        // A crash or an empty run is a failure that the test counts do not show.
         if (failed == 0 && (run.Failed > 0 || (passed == 0 && !MayBeEmpty))) failed = 1;
         var unexplained = run.Failures is [var crash] ? crash : $"{Title} has no test";
         return new Result(Title, passed, failed, run.Took)

@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.Suite;
 
-/// <summary>What each form of <c>./build.sh test</c> builds and runs, and in which order.</summary>
+/// <summary>Defines the build and test stages of each form of <c>./build.sh test</c>.</summary>
 internal sealed class Tiers(Report report)
 {
-    // Fixed, so that CI fails because of the change at hand. "./build.sh chaos" draws a new seed.
+    // Fixed, so that a CI failure is caused by the change under test. "./build.sh chaos" picks a new seed.
     private const string ChaosSeed = "226699";
 
     private const string Benchmarks = "bench/Dcron.Benchmarks";
@@ -107,7 +107,7 @@ internal sealed class Tiers(Report report)
         ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--jobs", "100", "--seed", ChaosSeed).CountAsync()
         : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
 
-    // With the options of "./build.sh run", so that neither compiles again what the other has.
+    // Uses the same options as "./build.sh run", so that the two share their build output.
     private Task<bool> BuildAsync(IEnumerable<TestProject> projects)
     {
         var filter = Path.Combine(Step.Logs, "Tests.slnf");
@@ -132,7 +132,7 @@ internal sealed class Tiers(Report report)
         foreach (var project in projects) report.Add(await project.RunAsync(filter));
     }
 
-    /// <param name="first">These occupy the two places first.</param>
+    /// <param name="first">Tasks that the two lanes run before any project.</param>
     private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, string[] filter, params Func<Task>[] first)
     {
         var waiting = new ConcurrentQueue<TestProject>(projects);

@@ -7,7 +7,7 @@ namespace Dcron.Runners.Tests.Shell;
 
 public sealed class ShellMemorySpec
 {
-    // Each holds 64 MiB until somebody ends it.
+    // Holds 64 MiB until it is killed.
     private const string Hold = "head -c 64M /dev/zero | tail -c 64M | { sleep 60; cat; }";
 
     private static readonly ShellRunner Runner = new();

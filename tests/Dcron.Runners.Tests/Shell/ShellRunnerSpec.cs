@@ -71,7 +71,7 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Tells_the_job_what_it_runs_for()
     {
-        // Without the variables that the test process has, such as DCRON_GOLDEN.
+        // Filters out the variables inherited from the test process, such as DCRON_GOLDEN.
         var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("DCRON_", StringComparison.Ordinal));
         var filters = string.Concat(inherited.Select(name => $" | grep -v ^{name}="));
         var run = Runs.Of(new ShellWork { Command = $"env | grep ^DCRON_{filters} | sort" }, trigger: Trigger.CatchUp);
@@ -172,7 +172,7 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Gives_the_job_every_signal_as_it_should_be()
     {
-        // .NET ignores SIGPIPE; a job that inherited that would write into closed pipes for ever.
+        // .NET ignores SIGPIPE. A job that inherited this would write to closed pipes forever.
         var run = Runs.Of(new ShellWork { Command = "grep -E 'Sig(Ign|Blk)' /proc/self/status" });
         Assert.SkipUnless(OperatingSystem.IsLinux(), "reads /proc");
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));

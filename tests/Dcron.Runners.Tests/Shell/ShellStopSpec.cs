@@ -89,7 +89,7 @@ public sealed class ShellStopSpec : IDisposable
         await AllGone(run, 2);
     }
 
-    // The clock stands still, so the attempt can only end because the script has.
+    // The clock never advances, so the attempt can end only because the script has exited.
     [Fact]
     public async Task Lets_a_script_clean_up_after_its_shell_has_died_and_keeps_that_output()
     {
@@ -117,7 +117,7 @@ public sealed class ShellStopSpec : IDisposable
     {
         Assert.SkipUnless(Session.IsKnown, "only Linux tells the processes of a session");
         var clock = new FakeTimeProvider();
-        // With job control each background command gets its own group; what traps SIGTERM hands that on to its children.
+        // With job control, each background command gets its own process group. Children inherit the ignored SIGTERM.
         var (run, ending) = await Started(
             "set -m; trap '' TERM; (sleep 600 & echo $!; (trap '' TERM; sleep 600 & echo $!; wait) & echo $!; wait) & echo $!; echo ready; wait; sleep 600", pids: 4, clock);
         await stop.CancelAsync();
@@ -163,7 +163,7 @@ public sealed class ShellStopSpec : IDisposable
         Assert.Equal(0, LibC.kill(-session, LibC.SigKill));
     }
 
-    // As under cron. A reader that had left would have ended it with SIGPIPE.
+    // As under cron. Closing the read end of the pipe would kill the process with SIGPIPE.
     [Fact]
     public async Task What_it_leaves_in_the_background_may_go_on_writing()
     {
@@ -215,7 +215,7 @@ public sealed class ShellStopSpec : IDisposable
     private static int[] Pids(Run run) =>
         [.. run.Output.ToText().Split('\n').Where(line => int.TryParse(line, CultureInfo.InvariantCulture, out _)).Select(int.Parse)];
 
-    // A zombie still has its number, until init collects it; it runs no more.
+    // A zombie keeps its PID until init reaps it, but counts as dead.
     private static bool IsAlive(int pid)
     {
         if (LibC.kill(pid, 0) != 0) return false;

@@ -13,7 +13,7 @@ public sealed class ShellUsageSpec
     [Fact]
     public async Task Counts_the_time_of_what_a_command_started_also_where_it_fails()
     {
-        // Works until Linux has counted ten ticks of user time for it.
+        // Spins until Linux has counted ten ticks of user time for the process.
         const string busy = "while read -r stat </proc/$$/stat; set -- $stat; [ ${14} -lt 10 ]; do :; done";
 
         Assert.InRange((await UsageOf($"sh -c '{busy}'; exit 3")).Cpu.TotalMilliseconds, 100, 5000);
@@ -22,7 +22,7 @@ public sealed class ShellUsageSpec
     [Fact]
     public async Task Sees_what_all_of_its_processes_hold()
     {
-        // tail has all of it before it writes the first byte, and holds it while nobody reads on.
+        // tail buffers all its input before it writes the first byte, and holds it while the reader sleeps.
         var usage = await UsageOf("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 10; }");
 
         Assert.InRange(usage.PeakMemory ?? 0, 23L << 20, 48L << 20);

@@ -12,7 +12,7 @@ using Launch = Dcron.Runners.Shell.Launch;
 
 namespace Dcron.Runners.Tests.Shell;
 
-/// <summary>What a shim decides by time. It runs in the test's process, under clocks that the test moves.</summary>
+/// <summary>Tests a shim's time-based decisions. The shim runs in the test process with a manual clock.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShimClockSpec : IDisposable
 {
@@ -99,7 +99,7 @@ public sealed class ShimClockSpec : IDisposable
         return (server, serving.WaitAsync(Patience, TimeProvider.System), node);
     }
 
-    /// <summary>Its timers are real, so that a shim can supervise a process under it.</summary>
+    /// <summary>A manual clock with real timers, so that a shim can still supervise a process.</summary>
     private sealed class ManualClock : TimeProvider
     {
         private long elapsed, stepped;

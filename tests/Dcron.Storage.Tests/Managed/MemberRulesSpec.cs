@@ -3,7 +3,7 @@ using Dcron.Storage.Managed;
 
 namespace Dcron.Storage.Tests.Managed;
 
-/// <summary>A capital votes, a small letter learns; after it '-' is away, '!' revoked, '?' never started.</summary>
+/// <summary>Member notation: upper case is a voter and lower case a learner. The suffix '-' means unreachable, '!' revoked and '?' never started.</summary>
 public sealed class MemberRulesSpec
 {
     [Theory]

@@ -3,13 +3,13 @@ using Dcron.Storage.Managed;
 
 namespace Dcron.Storage.Tests.Managed;
 
-/// <summary>What a node concludes about its etcd, without running one.</summary>
+/// <summary>Tests a node's diagnoses of its managed etcd, without running etcd.</summary>
 public sealed class StoreAdviceSpec
 {
     [Theory]
     [InlineData("3.6.4", "3.5.16", true)]
     [InlineData("3.6.0-rc.1", "3.5.25", true)]
-    [InlineData("3.6.4", "3.5", true)] // as release 0.2.0 remembers it
+    [InlineData("3.6.4", "3.5", true)] // the format that release 0.2.0 stores
     [InlineData("3.6.4", "3.5.26", false)]
     [InlineData("3.6.4", "3.6.1", false)]
     [InlineData("3.5.26", "3.5.16", false)]
