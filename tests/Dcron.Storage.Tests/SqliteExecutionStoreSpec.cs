@@ -18,7 +18,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Writes_ahead_to_a_log()
+    public async Task Uses_write_ahead_logging()
     {
         await using var connection = new SqliteConnection($"Data Source={Path.Combine(folder, "history.db")};Pooling=False");
         await connection.OpenAsync();
@@ -28,7 +28,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Says_when_the_folder_does_not_exist()
+    public async Task Reports_a_missing_directory()
     {
         var missing = Path.Combine(folder, "no", "such");
         var error = await FailureAsync(missing);
@@ -39,7 +39,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Says_when_the_file_is_no_database()
+    public async Task Reports_a_file_that_is_not_a_database()
     {
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         await File.WriteAllTextAsync(Path.Combine(other, "history.db"), new string('x', 5_000));
@@ -48,7 +48,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Says_when_it_may_not_write_there()
+    public async Task Reports_an_unwritable_database_file()
     {
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         Directory.CreateDirectory(Path.Combine(other, "history.db"));
@@ -58,7 +58,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Refuses_a_schema_newer_than_it_knows()
+    public async Task Rejects_a_newer_schema_version()
     {
         await using (var connection = new SqliteConnection($"Data Source={Path.Combine(folder, "history.db")};Pooling=False"))
         {
@@ -73,7 +73,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task Takes_over_a_history_of_the_first_release()
+    public async Task Opens_a_history_written_by_the_first_release()
     {
         var old = Directory.CreateDirectory(Path.Combine(folder, "old")).FullName;
         await using (var connection = new SqliteConnection($"Data Source={Path.Combine(old, "history.db")};Pooling=False"))

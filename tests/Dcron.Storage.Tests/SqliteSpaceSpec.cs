@@ -21,7 +21,7 @@ public sealed class SqliteSpaceSpec : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Deleted_history_gives_its_space_back_and_the_rest_stays_readable(bool isOfEarlierRelease)
+    public async Task Reclaims_the_space_of_deleted_history_and_keeps_the_rest_readable(bool isOfEarlierRelease)
     {
         if (isOfEarlierRelease) await CreateWithoutAutoVacuumAsync();
         await using var store = SqlExecutionStore.OnSqlite(folder);
@@ -36,7 +36,7 @@ public sealed class SqliteSpaceSpec : IDisposable
     }
 
     [Fact]
-    public async Task Returning_space_neither_waits_for_a_reader_nor_fails_it()
+    public async Task Reclaiming_space_neither_waits_for_a_reader_nor_fails_it()
     {
         await using var store = SqlExecutionStore.OnSqlite(folder);
         await store.InitializeAsync(Cancel);

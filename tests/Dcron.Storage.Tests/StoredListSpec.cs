@@ -16,7 +16,7 @@ public sealed class StoredListSpec
     private const string Beat = """{"node":{"process":-5,"name":"a","address":"10.0.0.1:4053"},"count":3,"belongs":true}""";
 
     [Fact]
-    public void Is_read_and_written_as_the_first_version_did()
+    public void Round_trips_the_format_of_the_first_version()
     {
         var list = StoredList.Read(List);
 
@@ -27,6 +27,6 @@ public sealed class StoredListSpec
     }
 
     [Fact]
-    public void Is_read_with_members_that_a_later_version_has_added() =>
+    public void Ignores_JSON_properties_added_by_a_later_version() =>
         Assert.Equal(2, StoredList.Read(List.Replace("{\"cluster\"", "{\"region\":{\"eu\":[1]},\"cluster\"", StringComparison.Ordinal)).Number);
 }

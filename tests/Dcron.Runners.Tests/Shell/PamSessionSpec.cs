@@ -61,7 +61,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Ranks_its_variables_above_the_nodes_and_below_crons_and_the_jobs()
+    public async Task PAM_variables_override_the_nodes_but_not_crons_or_the_jobs()
     {
         machine.Service(Variables("APP_ENV=production\nOWN=pam\nPATH=/pam"));
         var work = Job("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with { Environment = RuledNode.Map("OWN=job") };
@@ -73,7 +73,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Like_cronie_starts_no_line_that_cannot_enter_its_home()
+    public async Task Like_cronie_does_not_start_a_line_with_an_inaccessible_home_directory()
     {
         machine.Service("");
         var work = Job("true") with { Environment = RuledNode.Map("HOME=/nonexistent") };
@@ -95,7 +95,7 @@ public sealed class PamSessionSpec : IDisposable
     [InlineData("cron", "dcron-cron")]
     [InlineData("dcron-cron", "crond")]
     [InlineData("crond", "other")]
-    public async Task Does_not_run_an_account_that_the_first_service_denies(string service, string later)
+    public async Task Does_not_run_as_an_account_that_the_first_PAM_service_denies(string service, string later)
     {
         machine.Service(name: later);
         machine.Service($"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}", service);
@@ -108,7 +108,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Does_not_run_without_its_session()
+    public async Task Does_not_run_if_the_PAM_session_cannot_be_opened()
     {
         machine.Service("session required pam_deny.so");
         Assert.StartsWith("not started: the PAM service 'cron' could not open a session", (await EndAsync(Job("true"))).Reason, StringComparison.Ordinal);
@@ -122,7 +122,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Gives_the_users_variables_to_no_process_of_root()
+    public async Task Passes_the_users_variables_to_no_root_process()
     {
         machine.Service(machine.Hook("{ env; cat /proc/$PPID/environ; } >>seen; echo $PAM_TYPE >>log"));
         var work = Job("echo $DOTNET_STARTUP_HOOKS $LD_LIBRARY_PATH") with
@@ -155,14 +155,14 @@ public sealed class PamSessionSpec : IDisposable
     [InlineData("exit 143", "exit code 143", 143)]
     [InlineData("kill -TERM $$", "killed by SIGTERM", null)]
     [InlineData("kill -PIPE $$", "killed by SIGPIPE", null)]
-    public async Task Reports_the_exact_status(string command, string reason, int? code)
+    public async Task Reports_the_exact_exit_code_or_signal(string command, string reason, int? code)
     {
         machine.Service();
         Assert.Equal(RunEnd.Failed(reason, code), await EndAsync(Job(command)));
     }
 
     [Fact]
-    public async Task Passes_the_standard_streams_and_not_its_channel()
+    public async Task Passes_the_standard_streams_but_not_the_wrapper_channel()
     {
         machine.Service();
         Assert.Equal("in\n", await OutputAsync(Job("cat /dev/stdin >/dev/stderr; [ ! -e /proc/$$/fd/3 ]") with { Stdin = "in\n" }));
@@ -188,7 +188,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Stops_while_a_module_hangs()
+    public async Task Can_be_stopped_while_a_PAM_module_hangs()
     {
         machine.Service(machine.Hook("echo waiting >log; exec tail --pid=$PPID -f /dev/null"));
         using var stop = new CancellationTokenSource();
@@ -208,7 +208,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Says_why_the_wrapper_did_not_start()
+    public async Task Reports_why_the_wrapper_did_not_start()
     {
         var end = await Runs.EndOf(new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] }, Runs.Of(Job("true")));
         Assert.Matches("^not started: the PAM wrapper failed .* no runtime$", end.Reason);

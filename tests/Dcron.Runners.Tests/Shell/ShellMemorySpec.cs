@@ -15,7 +15,7 @@ public sealed class ShellMemorySpec
     public ShellMemorySpec() => Assert.SkipUnless(OperatingSystem.IsLinux(), "memory limits of Linux");
 
     [Fact]
-    public async Task Kills_a_command_and_all_it_started_when_together_they_hold_too_much()
+    public async Task Kills_a_command_and_its_children_when_their_total_memory_exceeds_the_limit()
     {
         var run = Runs.Of(new ShellWork { Command = Hold, MemoryLimit = 32 << 20 });
         var end = await Runs.EndOf(Runner, run);

@@ -22,7 +22,7 @@ public sealed class ShellRunAsSpec
     }
 
     [Fact]
-    public void Takes_no_setpriv_of_BusyBox_which_cannot_change_the_user()
+    public void Detects_the_BusyBox_setpriv_which_cannot_change_the_user()
     {
         var folder = Directory.CreateTempSubdirectory("setpriv-");
         try
@@ -48,7 +48,7 @@ public sealed class ShellRunAsSpec
     }
 
     [Fact]
-    public async Task Goes_to_the_root_folder_where_the_home_does_not_exist()
+    public async Task Starts_in_the_root_directory_if_the_home_directory_does_not_exist()
     {
         var run = Runs.Of(new ShellWork { Command = "id -un; pwd", User = "nobody" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -75,7 +75,7 @@ public sealed class ShellRunAsSpec
         Assert.Equal(RunEnd.Failed("killed by SIGABRT"), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = "kill -ABRT $$", User = "nobody" })));
 
     [Fact]
-    public async Task Says_that_the_user_may_not_execute_the_program()
+    public async Task Reports_that_the_user_may_not_execute_the_program()
     {
         var file = Path.GetTempFileName();
         try
@@ -94,7 +94,7 @@ public sealed class ShellRunAsSpec
     }
 
     [Fact]
-    public async Task Passes_arguments_as_they_stand()
+    public async Task Passes_arguments_verbatim()
     {
         var run = Runs.Of(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "-c", "é"], User = "nobody" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -102,7 +102,7 @@ public sealed class ShellRunAsSpec
     }
 
     [Fact]
-    public async Task Leaves_the_user_no_capability_of_root()
+    public async Task Drops_all_root_capabilities()
     {
         var run = Runs.Of(new ShellWork { Command = "grep -E 'Cap(Inh|Prm|Eff|Amb)' /proc/self/status", User = "nobody" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -110,7 +110,7 @@ public sealed class ShellRunAsSpec
     }
 
     [Fact]
-    public async Task Is_stopped_like_any_other()
+    public async Task Stops_another_users_command_with_SIGTERM()
     {
         using var stop = new CancellationTokenSource();
         var run = Runs.Of(new ShellWork { Command = "echo ready; sleep 600", User = "nobody" });

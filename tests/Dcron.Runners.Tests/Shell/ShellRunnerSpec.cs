@@ -24,7 +24,7 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Runs_a_command_and_keeps_what_it_writes_in_order()
+    public async Task Captures_standard_output_and_error_in_order()
     {
         var run = Runs.Of(new ShellWork { Command = "echo one; echo two >&2; echo three" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -35,7 +35,7 @@ public sealed class ShellRunnerSpec
     [InlineData("windows-1252", @"\200 100", "\u20ac 100")]
     [InlineData("shift_jis", @"\223\372\226\173", "\u65e5\u672c")]
     [InlineData("gbk", @"\326\320", "\u4e2d")]
-    public async Task Reads_the_encoding_that_the_job_names(string encoding, string written, string text)
+    public async Task Decodes_output_in_the_configured_encoding(string encoding, string written, string text)
     {
         var run = Runs.Of(new ShellWork { Command = $"printf '{written}'", OutputEncoding = encoding });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -43,7 +43,7 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Passes_arguments_as_they_stand()
+    public async Task Passes_arguments_verbatim()
     {
         var run = Runs.Of(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "", "\"'", "é"] });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -69,7 +69,7 @@ public sealed class ShellRunnerSpec
         Assert.Equal(RunEnd.Failed(reason, code), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = command })));
 
     [Fact]
-    public async Task Tells_the_job_what_it_runs_for()
+    public async Task Describes_the_attempt_in_DCRON_variables()
     {
         // Filters out the variables inherited from the test process, such as DCRON_GOLDEN.
         var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("DCRON_", StringComparison.Ordinal));
@@ -90,7 +90,7 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Gives_the_nodes_environment_and_the_jobs_but_not_what_configures_the_node()
+    public async Task Passes_node_and_job_variables_but_not_the_nodes_configuration()
     {
         Environment.SetEnvironmentVariable("DCRON__POSTGRESQL__CONNECTION_STRING", "secret");
         Environment.SetEnvironmentVariable("RUNNER_SPEC_INHERITED", "from node");
@@ -113,7 +113,7 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Has_an_empty_standard_input_otherwise()
+    public async Task Standard_input_is_empty_by_default()
     {
         var run = Runs.Of(new ShellWork { Command = "cat; echo end" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -124,7 +124,7 @@ public sealed class ShellRunnerSpec
     [InlineData("exec 0<&-; echo done")]
     [InlineData("echo done")]
     [InlineData("sleep 20 & echo done")]
-    public async Task Does_not_mind_a_job_that_leaves_its_input_unread(string command)
+    public async Task Tolerates_a_job_that_leaves_its_input_unread(string command)
     {
         var run = Runs.Of(new ShellWork { Command = command, Stdin = new string('x', 5_000_000) });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -170,7 +170,7 @@ public sealed class ShellRunnerSpec
     }
 
     [Fact]
-    public async Task Gives_the_job_every_signal_as_it_should_be()
+    public async Task Starts_the_job_with_no_signal_blocked_or_ignored()
     {
         // .NET ignores SIGPIPE. A job that inherited this would write to closed pipes forever.
         var run = Runs.Of(new ShellWork { Command = "grep -E 'Sig(Ign|Blk)' /proc/self/status" });

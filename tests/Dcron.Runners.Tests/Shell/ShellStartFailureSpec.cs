@@ -36,27 +36,27 @@ public sealed class ShellStartFailureSpec : IDisposable
         Fails(new ShellWork { Command = "true", WorkingDirectory = "/bin/sh" }, "the working directory '/bin/sh' on node n1 is a file");
 
     [Fact]
-    public Task Says_what_may_not_be_executed() =>
+    public Task Reports_a_file_without_execute_permission() =>
         Fails(new ShellWork { Arguments = [Script("#!/bin/sh\n", UnixFileMode.UserRead)] }, "may not be executed");
 
     [Fact]
-    public Task Says_that_a_directory_is_no_program() =>
+    public Task Reports_that_the_program_is_a_directory() =>
         Fails(new ShellWork { Arguments = [folder.FullName] }, "is a directory, not a program");
 
     [Fact]
-    public Task Says_that_a_file_is_no_program() =>
+    public Task Reports_a_file_that_is_neither_a_binary_nor_a_script() =>
         Fails(new ShellWork { Arguments = [Script("just text")] }, "neither a program for this machine nor a script that begins with #!");
 
     [Fact]
-    public Task Says_that_the_interpreter_of_a_script_is_missing() =>
+    public Task Reports_a_missing_script_interpreter() =>
         Fails(new ShellWork { Arguments = [Script("#!/no/such/interpreter\n")] }, "the interpreter that it names does not exist");
 
     [Fact]
-    public Task Says_that_the_command_is_too_long() =>
+    public Task Reports_a_command_that_is_too_long() =>
         Fails(new ShellWork { Command = "true " + new string('x', 4_000_000) }, "longer than the system allows");
 
     [Fact]
-    public Task Refuses_what_no_process_can_be_given() =>
+    public Task Rejects_a_NUL_character_in_the_command() =>
         Fails(new ShellWork { Command = "echo a\0b" }, "NUL");
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class ShellStartFailureSpec : IDisposable
         Fails(new ShellWork { Command = "true", User = "no-such-user" }, "the user 'no-such-user' does not exist on node n1");
 
     [Fact]
-    public async Task Says_that_only_root_can_run_as_another_user()
+    public async Task Reports_that_only_root_can_run_as_another_user()
     {
         Assert.SkipWhen(Environment.UserName == "root" || !OperatingSystem.IsLinux(), "needs a node that does not run as root");
         await Fails(new ShellWork { Command = "true", User = "root" }, "node n1 does not run as root, so it cannot run a job as 'root'; start it as root");

@@ -27,7 +27,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Lets_a_process_tidy_up_within_the_grace()
+    public async Task Lets_a_process_clean_up_within_the_grace_period()
     {
         var (run, ending) = await Started("trap 'echo tidy; exit 7' TERM; echo ready; while :; do sleep 0.01; done");
         await stop.CancelAsync();
@@ -36,7 +36,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Does_not_call_it_a_success_when_a_stopped_process_ends_with_0()
+    public async Task A_stopped_process_that_exits_with_0_still_fails()
     {
         var (_, ending) = await Started("trap 'exit 0' TERM; echo ready; while :; do sleep 0.01; done");
         await stop.CancelAsync();
@@ -44,7 +44,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Kills_a_whole_tree_that_ignores_SIGTERM_once_the_grace_is_over()
+    public async Task Kills_a_process_tree_that_ignores_SIGTERM_after_the_grace_period()
     {
         var clock = new FakeTimeProvider();
         var (run, ending) = await Started(
@@ -56,7 +56,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Leaves_the_whole_grace_to_a_process_that_ignores_SIGTERM()
+    public async Task Waits_the_full_grace_period_for_a_process_that_ignores_SIGTERM()
     {
         var clock = new FakeTimeProvider();
         var (run, ending) = await Started("trap 'echo deaf' TERM; echo ready; while :; do sleep 0.01; done", clock: clock);
@@ -68,7 +68,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Kills_it_within_its_grace_when_the_node_cannot_wait_any_longer()
+    public async Task A_forced_kill_cuts_the_grace_period_short()
     {
         using var kill = new CancellationTokenSource();
         var (_, ending) = await Started("trap '' TERM; echo ready; while :; do sleep 0.01; done", clock: new FakeTimeProvider(), kill: kill.Token);
@@ -79,7 +79,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Kills_what_is_left_of_the_group_after_the_grace_when_the_main_process_obeys()
+    public async Task Kills_the_rest_of_the_group_after_the_grace_period_if_the_main_process_exits()
     {
         var clock = new FakeTimeProvider();
         var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait", pids: 2, clock);
@@ -101,7 +101,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Kills_what_is_left_within_the_grace_when_the_node_cannot_wait_any_longer()
+    public async Task A_forced_kill_ends_the_remaining_processes_within_the_grace_period()
     {
         using var kill = new CancellationTokenSource();
         var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait) & echo $$; echo ready; wait", pids: 2, kill: kill.Token);
@@ -113,7 +113,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Kills_deaf_children_and_grandchildren_in_process_groups_of_their_own()
+    public async Task Kills_descendants_that_ignore_SIGTERM_in_their_own_process_groups()
     {
         Assert.SkipUnless(Session.IsKnown, "only Linux tells the processes of a session");
         var clock = new FakeTimeProvider();
@@ -135,7 +135,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Does_not_start_what_was_stopped_before()
+    public async Task Does_not_start_an_attempt_that_is_already_stopped()
     {
         await stop.CancelAsync();
         var run = Runs.Of(new ShellWork { Command = "echo ran" });
@@ -144,7 +144,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Ends_with_the_main_process_and_lets_the_background_live()
+    public async Task Ends_with_the_main_process_and_leaves_background_processes_running()
     {
         var run = Runs.Of(new ShellWork { Command = "sleep 600 & echo $!; echo ready" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -154,7 +154,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Ends_although_the_background_never_stops_writing()
+    public async Task Ends_although_a_background_process_never_stops_writing()
     {
         var run = Runs.Of(new ShellWork { Command = "echo $$; exec 2>&1; yes & exit 0" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
@@ -165,7 +165,7 @@ public sealed class ShellStopSpec : IDisposable
 
     // As under cron. Closing the read end of the pipe would kill the process with SIGPIPE.
     [Fact]
-    public async Task What_it_leaves_in_the_background_may_go_on_writing()
+    public async Task A_background_process_can_keep_writing_after_the_attempt_ends()
     {
         var folder = Directory.CreateTempSubdirectory("dcron-background-");
         try

@@ -11,7 +11,7 @@ public sealed class ShellUsageSpec
     public ShellUsageSpec() => Assert.SkipUnless(OperatingSystem.IsLinux(), "what Linux tells of processes");
 
     [Fact]
-    public async Task Counts_the_time_of_what_a_command_started_also_where_it_fails()
+    public async Task Counts_the_CPU_time_of_child_processes_even_if_the_command_fails()
     {
         // Spins until Linux has counted ten ticks of user time for the process.
         const string busy = "while read -r stat </proc/$$/stat; set -- $stat; [ ${14} -lt 10 ]; do :; done";
@@ -20,7 +20,7 @@ public sealed class ShellUsageSpec
     }
 
     [Fact]
-    public async Task Sees_what_all_of_its_processes_hold()
+    public async Task Measures_the_peak_memory_of_all_processes()
     {
         // tail buffers all its input before it writes the first byte, and holds it while the reader sleeps.
         var usage = await UsageOf("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 10; }");
@@ -30,12 +30,12 @@ public sealed class ShellUsageSpec
     }
 
     [Fact]
-    public async Task Does_not_take_the_memory_of_the_node_for_that_of_a_short_command() => Assert.InRange((await UsageOf("true")).PeakMemory ?? 0, 0, 8 << 20);
+    public async Task Does_not_attribute_the_nodes_memory_to_a_short_command() => Assert.InRange((await UsageOf("true")).PeakMemory ?? 0, 0, 8 << 20);
 
     [Theory]
     [InlineData(0, null)]
     [InlineData(1500, 5L << 30)]
-    public void Travels_with_the_result(int millis, long? bytes)
+    public void Usage_survives_serialization_of_the_result(int millis, long? bytes)
     {
         var result = new AttemptResult(Outcome.Succeeded, 0, "", null, DateTimeOffset.UnixEpoch) { Usage = new(TimeSpan.FromMilliseconds(millis), bytes) };
 

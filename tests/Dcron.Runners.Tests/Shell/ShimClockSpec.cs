@@ -27,7 +27,7 @@ public sealed class ShimClockSpec : IDisposable
     [Theory]
     [InlineData(2)]
     [InlineData(-2)]
-    public void A_timeout_is_punctual_when_the_wall_clock_is_stepped(int hours)
+    public void A_timeout_fires_on_time_when_the_wall_clock_is_stepped(int hours)
     {
         var command = new HeldCommand(new Start { Held = new() { OutputLimit = 1024 }, Timeout = 60_000 }, clock);
 
@@ -42,7 +42,7 @@ public sealed class ShimClockSpec : IDisposable
     }
 
     [Fact]
-    public async Task A_sigterm_that_its_node_outlasted_does_not_end_the_commands_at_a_later_crash()
+    public async Task A_sigterm_long_before_a_node_crash_does_not_end_the_commands()
     {
         var (server, serving, node) = await StartCommandAsync();
 

@@ -15,7 +15,7 @@ namespace Dcron.Runners.Tests.Shell;
 public sealed class ShimServerSpec
 {
     [Fact]
-    public async Task A_fault_after_the_end_of_a_command_still_gives_the_node_a_result()
+    public async Task An_exception_after_a_command_ends_still_gives_the_node_a_result()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         using var orders = new AnonymousPipeServerStream(PipeDirection.Out);
@@ -39,7 +39,7 @@ public sealed class ShimServerSpec
     }
 
     [Fact]
-    public void A_fault_while_reporting_keeps_the_outcome_and_exit_code_that_are_known()
+    public void An_exception_while_reporting_keeps_the_known_outcome_and_exit_code()
     {
         var known = new Ended { Key = 7, Outcome = (int)Outcome.Succeeded, ExitCode = 0 };
         var command = new HeldCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System) { Result = known };

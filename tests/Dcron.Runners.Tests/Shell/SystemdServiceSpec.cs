@@ -21,5 +21,5 @@ public sealed class SystemdServiceSpec
     [InlineData("0::/user.slice/user-0.slice/session-3.scope")]
     [InlineData("0::/system.slice/docker-1a2b.scope")]
     [InlineData("5:memory:/system.slice/dcrond.service")]
-    public void Finds_none_outside_a_service(string lines) => Assert.Null(SystemdService.Find(lines.Split('|')));
+    public void Finds_no_unit_outside_a_service(string lines) => Assert.Null(SystemdService.Find(lines.Split('|')));
 }

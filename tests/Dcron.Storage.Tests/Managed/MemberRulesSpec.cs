@@ -18,7 +18,7 @@ public sealed class MemberRulesSpec
     [InlineData("A! b-", "")]
     [InlineData("A! b!", "remove b")]
     [InlineData("A!", "")]
-    public void Voters_stay_odd_and_only_the_revoked_go(string members, string expected) => Assert.Equal(expected, Said(MemberRules.Tend(Of(members))));
+    public void Keeps_the_voter_count_odd_and_removes_only_revoked_members(string members, string expected) => Assert.Equal(expected, Said(MemberRules.Tend(Of(members))));
 
     [Theory]
     [InlineData("A", "n", "AddSelf")]
@@ -32,7 +32,7 @@ public sealed class MemberRulesSpec
     [InlineData("A n-", "n", "remove n")]
     [InlineData("A B N", "elsewhere", "another member named n is running")]
     [InlineData("A B C-", "c", "dcron.store.etcd.peer-port")]
-    public void A_node_without_data_enters_as_a_learner(string members, string at, string expected) =>
+    public void A_node_without_data_joins_as_a_learner(string members, string at, string expected) =>
         Assert.Contains(expected, Said(MemberRules.Enter(Of(members), "n", at)), StringComparison.Ordinal);
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class MemberRulesSpec
     [InlineData("a- B", "Start another scheduler node first")]
     [InlineData("A B C-", "Start or revoke c first")]
     [InlineData("A B C- d", "Start or revoke c first")]
-    public void A_voter_is_revoked_only_where_a_majority_stays(string members, string expected) =>
+    public void A_voter_can_be_revoked_only_if_a_quorum_remains(string members, string expected) =>
         Assert.Contains(expected, MemberRules.AgainstRevoking(Of(members), "b") ?? "may", StringComparison.Ordinal);
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class StoreAdviceSpec
     [InlineData("3.6.4", "3.6.1", false)]
     [InlineData("3.5.26", "3.5.16", false)]
     [InlineData("3.6.4", "unknown", false)]
-    public void An_upgrade_that_skips_the_required_patch_release_is_warned_of(string program, string oldest, bool warns) =>
+    public void Warns_about_an_upgrade_that_skips_the_required_patch_release(string program, string oldest, bool warns) =>
         Assert.Equal(warns, new EtcdProgram("etcd", EtcdProgram.VersionOf(program)!).UpgradeWarning(EtcdProgram.VersionOf(oldest)) is not null);
 
     [Theory]
