@@ -5,10 +5,10 @@ using Dcron.Core.Identity;
 
 namespace Dcron.SystemTests.Access;
 
-/// <summary>Two whole nodes inside the test's process that ask who is calling. Requests go to the one with role api alone, so all crosses the wire.</summary>
+/// <summary>Two in-process nodes that require authentication. Requests go to the API-only node, so they cross the network.</summary>
 public sealed class AskingCluster : IAsyncLifetime
 {
-    /// <summary>In the environment and the stdin of every job.</summary>
+    /// <summary>A secret value in the environment and stdin of every job.</summary>
     public const string Value = "s3cr3t-value";
 
     private readonly Loading files = new();
@@ -18,12 +18,12 @@ public sealed class AskingCluster : IAsyncLifetime
 
     public string Admin { get; private set; } = "";
 
-    /// <summary>The data folder of the scheduler node.</summary>
+    /// <summary>The data directory of the scheduler node.</summary>
     public string Data => Path.Combine(files.Folder, "a");
 
     public string Endpoint => $"http://127.0.0.1:{ports[3]}";
 
-    /// <summary>That of the scheduler node, which takes the test for a proxy and has its metrics open.</summary>
+    /// <summary>The endpoint of the scheduler node, which trusts the test as a proxy and serves metrics without authentication.</summary>
     public string OtherEndpoint => $"http://127.0.0.1:{ports[1]}";
 
     public IServiceProvider Services => ((InProcessNode)nodes[1].Run).Services;
@@ -52,7 +52,7 @@ public sealed class AskingCluster : IAsyncLifetime
         work = new { kind = "shell", command = $"echo work of {team}{command}", environment = new { KEY = Value }, stdin = Value },
     });
 
-    /// <param name="request">Method and path, or a whole address.</param>
+    /// <param name="request">The method, followed by a path or an absolute URL.</param>
     public async Task<HttpResponseMessage> OpenAsync(string? token, string request, string? body = null, params (string Name, string Value)[] headers)
     {
         using var message = new HttpRequestMessage(HttpMethod.Parse(request.Split(' ')[0]), new Uri(new Uri(Endpoint), request.Split(' ')[1]));
@@ -62,7 +62,7 @@ public sealed class AskingCluster : IAsyncLifetime
         return await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
     }
 
-    /// <summary>As the administrator; it has to succeed.</summary>
+    /// <summary>Sends a request as the administrator and asserts that it succeeds.</summary>
     public async Task<JsonElement> DoAsync(string request, string? body = null)
     {
         var answer = await SendAsync(Admin, request, body);
@@ -70,14 +70,14 @@ public sealed class AskingCluster : IAsyncLifetime
         return answer.Json;
     }
 
-    /// <param name="team">Null: for all jobs.</param>
+    /// <param name="team">The team that the token is limited to, or null for all jobs.</param>
     public async Task<string> TokenAsync(string name, Role role, string? team = null)
     {
         var wish = JsonSerializer.Serialize(new { name, role = role.Word(), labels = team is null ? null : new { team } });
         return (await DoAsync("POST /api/tokens", wish)).GetProperty("token").GetString()!;
     }
 
-    /// <summary>Makes a job that has an earlier definition and has run, and gives the id of that run.</summary>
+    /// <summary>Creates a job with two revisions and one finished run, and returns the run's ID.</summary>
     public async Task<string> JobWithRunAsync(string job, string team)
     {
         await DoAsync($"PUT /api/jobs/{job}", Document(job, team, " before"));

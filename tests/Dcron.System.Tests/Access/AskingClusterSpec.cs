@@ -163,7 +163,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     private Task<CliRun> DcronAsync(string token, string line) =>
         CliRun.OfAsync(line.Split(' '), endpointVariable: cluster.Endpoint, change: CliRun.With(("DCRON_TOKEN", token)));
 
-    // Read by another process: to close a file here would drop the locks that SQLite holds on it.
+    // Reads in another process, because closing a file here would drop SQLite's locks on it.
     private async Task<string> StoredAsync()
     {
         var files = new ProcessStartInfo("cat", Directory.GetFiles(cluster.Data)) { RedirectStandardOutput = true, UseShellExecute = false };

@@ -14,11 +14,11 @@ using static Dcron.SystemTests.Access.Who;
 
 namespace Dcron.SystemTests.Access;
 
-/// <param name="Call">Given a run of a job; says whether anything of that job was shown or done. Null: the call is about no job.</param>
-/// <param name="Text">The call as it is written, by which it is known what is covered.</param>
+/// <param name="Call">Calls the client for a run of a job. Returns whether the call read or changed that job, or null if it concerns no job.</param>
+/// <param name="Text">The call's source text, used to check that every method is covered.</param>
 internal sealed record ClientRow(Who Who, Func<IDcronClient, ExecutionId, Task<bool?>> Call, string Text);
 
-/// <summary>Every method of the client, which is all that an open page has of the cluster, and who may call it.</summary>
+/// <summary>Every client method and its allowed callers. The client is a UI page's only access to the cluster.</summary>
 internal static class ClientRows
 {
     private static readonly CancellationToken None = CancellationToken.None;
@@ -77,7 +77,7 @@ internal static class ClientRows
         Row(Administrators, c => c.DownAsync([], "", None)),
     ];
 
-    /// <summary>A deleted job of the same team.</summary>
+    /// <summary>The ID of a deleted job of the same team.</summary>
     public static JobId Deleted(JobId job) => JobId.Of($"{job}-old");
 
     private static bool IsFound(JobReply reply, ExecutionId run) => reply != new JobReply.NotFound(run.Job);

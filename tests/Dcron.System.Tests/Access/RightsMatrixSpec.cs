@@ -16,16 +16,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.SystemTests.Access;
 
-/// <summary>
-/// Every role, for all jobs and limited to those of team web, by every door, on a job of that team and on one of team db. What a caller may do
-/// must go as it does for an administrator; all else is refused, or not found, and leaves the job as it was.
-/// </summary>
+/// <summary>Tests every role, unrestricted and limited to team web, through every interface, on a job of team web and one of team db. A permitted request must behave as it does for an administrator. Any other must be refused or not found, and leave the job unchanged.</summary>
 [Collection(AskingCollection.Name)]
 public sealed partial class RightsMatrixSpec(AskingCluster cluster)
 {
     private static readonly string[] Teams = ["web", "db"];
 
-    // The administrator of all comes first.
+    // The unrestricted administrator comes first, because its responses are the baseline.
     private static readonly Walk[] Walks =
     [
         .. Enum.GetValues<Role>().Reverse().Select(role => new Walk(role, Limited: false, "db")),
@@ -39,7 +36,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     [Fact]
     public void Every_route_command_and_method_has_a_row()
     {
-        // A program that is not published has a fallback for files added since its build, which cannot be marked and so is refused.
+        // An unpublished build has a fallback route for files added after the build. It cannot carry access metadata, so it is refused.
         var endpoints = Endpoints.Where(endpoint => endpoint.RoutePattern.RawText != "{**path:file}").ToList();
         var routes = from endpoint in endpoints
                      where endpoint.Metadata.GetMetadata<StaticAssetDescriptor>() is null
@@ -70,7 +67,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
             Expect(asked == (row.Who != Who.Anybody) && answer.Status < 500, $"{row.Request}: {answer.Status}");
         }
 
-        // What a singleton gets that forgot about callers.
+        // A singleton that resolves the client without a caller must be denied.
         var client = cluster.Services.GetRequiredService<IDcronClient>();
         foreach (var row in ClientRows.All) Expect(await Record.ExceptionAsync(() => row.Call(client, run)) is RefusalException { IsDenial: true }, row.Text);
         AssertNothingWrong();
@@ -133,7 +130,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
             var before = await StateAsync(run.Job);
             await act(walk, await cluster.TokenAsync($"{door}{i}", walk.Role, walk.Limited ? "web" : null), run);
             if (!walk.Covers || walk.Role == Role.Viewer) Expect(before == await StateAsync(run.Job), $"{walk} has changed the job");
-            // Dkron's toggle writes the definition, and must not write it as an operator sees it.
+            // Dkron's toggle rewrites the definition, and must not save the masked values that an operator sees.
             if (walk.Role == Role.Operator) Expect(!(await StateAsync(run.Job)).Contains("***"), $"{walk} has masked the job's values");
         }
 
@@ -157,7 +154,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     private static bool IsNotThere(int status, string text) =>
         status is 404 or 409 || text.Contains("is used by a job") || text.Contains("is taken by a job") || text == """{"items":[],"next":null}""";
 
-    // A page says in its own words that a job is not there.
+    // UI pages report a missing job in their own text, so they are exempt from the not-found check.
     private static bool IsPage(RouteRow row) => !row.Request.Contains(" /api/") && !row.Request.Contains(" /v1/");
 
     private static string Fill(string request, ExecutionId run, string dkronId) => Placeholder().Replace(request, part => part.Groups["noun"].Value switch
@@ -180,7 +177,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     [GeneratedRegex(@"(?<=(?<noun>\w*)/)\{[^}]*\}", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Placeholder();
 
-    /// <param name="Team">Of the job on which it is tried.</param>
+    /// <param name="Team">The team that owns the job under test.</param>
     private sealed record Walk(Role Role, bool Limited, string Team)
     {
         public bool Covers => !Limited || Team == "web";

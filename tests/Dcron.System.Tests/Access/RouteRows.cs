@@ -2,11 +2,11 @@ using static Dcron.SystemTests.Access.Who;
 
 namespace Dcron.SystemTests.Access;
 
-/// <param name="Request">Method and path as the route is mapped, and perhaps a query.</param>
-/// <param name="Body">JOB in it stands for the name of a job.</param>
+/// <param name="Request">The method and route pattern, with an optional query.</param>
+/// <param name="Body">The request body. JOB is replaced with a job name.</param>
 internal sealed record RouteRow(Who Who, string Request, string? Body = null)
 {
-    /// <summary>It would end the node, so it is sent only for those who are to be refused.</summary>
+    /// <summary>The request would stop the node, so it is sent only for callers that must be refused.</summary>
     public bool IsFinal { get; init; }
 
     public string Route => Request.EndsWith('}') ? Request : Request.Split('?')[0];
@@ -31,7 +31,7 @@ internal static class RouteRows
 
     public static readonly RouteRow[] All =
     [
-        // Open.
+        // Public routes.
         new(Anybody, "GET /health/live"),
         new(Anybody, "GET /health/ready"),
         new(Anybody, "GET /health"),
@@ -124,11 +124,11 @@ internal static class RouteRows
         new(Viewers, "GET /v1/jobs/{job}/executions/{id}"),
         new(Viewers, "GET /v1/executions/{job}"),
 
-        // Tokens of one's own.
+        // The caller's own tokens.
         new(Viewers, "POST /api/tokens", """{"name": "own", "role": "viewer", "labels": {"team": "web"}}"""),
         new(Viewers, "DELETE /api/tokens/{id}"),
 
-        // Running what is there.
+        // Operating existing jobs.
         new(Operators, "POST /api/jobs/{name}/run"),
         new(Operators, "POST /api/night:rerun", """{"dueTimes": ["none.20261124T070000Z"]}"""),
         new(Operators, "POST /api/executions/{id}/kill"),
@@ -145,7 +145,7 @@ internal static class RouteRows
         new(Operators, "POST /v1/jobs/{job}/toggle"),
         new(Operators, "POST /v1/jobs/{job}/toggle?again"),
 
-        // Changes, and their undo.
+        // Bulk changes and undo.
         new(Operators, "POST /api/changes", """{"action": "resume", "jobs": ["JOB"]}"""),
         new(Operators, "POST /api/changes?dryRun=true", """{"action": "pause", "all": true}"""),
         new(Editors, "POST /api/changes", """{"action": "edit", "jobs": ["JOB"], "set": {"retries": 1}}"""),
@@ -170,7 +170,7 @@ internal static class RouteRows
         new(Editors, "DELETE /v1/jobs/{job}/executions"),
         new(Editors, "DELETE /v1/jobs/{job}"),
 
-        // What holds for all jobs.
+        // Cluster-wide operations.
         new(EditorsOfAll, "PUT /api/calendars/{name}", """{"dates": ["2030-01-01"]}"""),
         new(EditorsOfAll, "POST /api/calendars/{name}:import"),
         new(EditorsOfAll, "DELETE /api/calendars/{name}"),
@@ -179,7 +179,7 @@ internal static class RouteRows
         new(EditorsOfAll, "POST /v1/pause"),
         new(EditorsOfAll, "POST /v1/unpause"),
 
-        // Nodes. None ends by these: they name no node that there is, and the cluster has no authority.
+        // Nodes. These requests stop no node: they name none that exists, and the cluster has no CA.
         new(Administrators, "POST /api/nodes/{name}/drain"),
         new(Administrators, "POST /api/nodes/{name}/undrain"),
         new(Administrators, "POST /api/cluster/leave", """{"node": "none"}"""),

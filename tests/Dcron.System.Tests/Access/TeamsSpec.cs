@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.SystemTests.Access;
 
-/// <summary>What teams that share a cluster learn of each other, and what is recorded of them.</summary>
+/// <summary>Tests isolation and auditing for teams that share a cluster.</summary>
 [Collection(AskingCollection.Name)]
 public sealed class TeamsSpec(AskingCluster cluster)
 {
@@ -46,7 +46,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
         await cluster.JobWithRunAsync(job, job);
         var token = await cluster.TokenAsync(job, Role.Viewer, job);
 
-        // The other node learns of the job, and the history of its runs, a moment after they were answered.
+        // The job reaches the other node, and its runs reach the history, shortly after the API has responded.
         var both = list.Replace("limit=1", "limit=2", StringComparison.Ordinal);
         foreach (var endpoint in new[] { cluster.Endpoint, cluster.OtherEndpoint })
         {
@@ -58,7 +58,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
         var cursor = first.GetProperty("next").GetString()!;
         var second = (await cluster.SendAsync(token, $"GET {cluster.OtherEndpoint}{list}&cursor={cursor}")).Json;
 
-        // Each plain cursor holds a time in digits.
+        // Every unencrypted cursor contains a timestamp in digits.
         Assert.DoesNotMatch("[0-9]{8}", Encoding.Latin1.GetString(Base64Url.DecodeFromChars(cursor)));
         Assert.NotEqual(first.GetProperty("items")[0].GetProperty("id").GetString(), second.GetProperty("items")[0].GetProperty("id").GetString());
         Assert.Equal(400, (await cluster.SendAsync(token, $"GET {list}&cursor={cursor[4..]}")).Status);

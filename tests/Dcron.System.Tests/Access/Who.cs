@@ -2,9 +2,9 @@ using Dcron.Core.Identity;
 
 namespace Dcron.SystemTests.Access;
 
-/// <summary>Who is to be let in, said without the product's table of rights.</summary>
-/// <param name="From">Null: anybody, also without a token.</param>
-/// <param name="Limited">Also those who are limited to labels.</param>
+/// <summary>The callers that must be allowed, specified independently of the product's permission table.</summary>
+/// <param name="From">The minimum role, or null to allow anonymous callers.</param>
+/// <param name="Limited">Whether callers that are limited to labels are also allowed.</param>
 internal sealed record Who(Role? From, bool Limited)
 {
     public static readonly Who Anybody = new(null, Limited: true);

@@ -3,10 +3,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Four real nodes: <c>a</c> has all roles, <c>b</c> is a scheduler node without the setting, <c>member</c> and <c>linked</c> are executors.
-/// Commands run through a handover, the crash of their node, and then the loss of the last scheduler.
-/// </summary>
+/// <summary>Four real nodes: <c>a</c> has all roles, <c>b</c> is a scheduler node without adoption, and <c>member</c> and <c>linked</c> are executors. Commands keep running through a handover, the crash of their node, and the loss of the last scheduler.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ClusterAdoptionSpec : IAsyncDisposable
 {
@@ -48,16 +45,16 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await HandOverAsync(a);
         await CrashAsync(a);
         await b.KillAsync();
-        // The member sees it end, but exits before any history has its output.
+        // The member sees this command end, but exits before any history has stored its output.
         gates.Open("unreported");
         Assert.All((string[])["exclusive", "ticking", "killed", "member", "linked"], job => Assert.True(gates.Runs(job), job));
         gates.Open("linked");
         (asked = a).Restart();
         await a.UntilReadyAsync();
-        // It finds that the cluster has formed again without it.
+        // The member discovers that the cluster has re-formed without it.
         Assert.Equal((int)NodeExitCode.Downed, await member.ExitCodeAsync());
 
-        // The new scheduler has never heard from the member, and knows of its return grace from the journal.
+        // The new scheduler has never been in contact with the member, so it reads the return grace period from the journal.
         await jobs.UntilAttemptAsync("member", "is awaited", attempt => attempt["awaitedUntil"] is not null);
         member.Restart();
         await CheckResultsAsync();
@@ -73,7 +70,7 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await Folders.DeleteAsync(gates.Folder);
     }
 
-    // They may run on any node, so a scheduler that gave them up would start them elsewhere.
+    // These jobs may run on any node, so a scheduler that declared them lost would start them elsewhere.
     private async Task StartJobsOnOnlyExecutorAsync()
     {
         await jobs.RunAsync("handed", gates.Command("handed", exitCode: 7));

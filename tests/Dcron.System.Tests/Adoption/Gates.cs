@@ -3,27 +3,27 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Files by which a test steers commands and watches them from outside Dcron. A command that waits gives up when the folder is deleted.</summary>
+/// <summary>Files that let a test control and observe commands from outside Dcron. A waiting command exits when the directory is deleted.</summary>
 internal sealed class Gates(string folder)
 {
     public string Folder => folder;
 
-    /// <summary>Shell text that records a start, with the command's process and its parent, the shim.</summary>
+    /// <summary>Shell code that records a start with the PIDs of the command and its parent, the shim.</summary>
     public string Begin(string job) => $"echo $$ $PPID >> '{PathOf(job + ".starts")}'";
 
-    /// <summary>Shell text that waits until the gate is opened.</summary>
+    /// <summary>Shell code that waits until the gate is opened.</summary>
     public string Wait(string gate) => $"until [ -e '{PathOf(gate)}' ]; do [ -d '{folder}' ] || exit 99; sleep 0.2; done";
 
-    /// <summary>Shell text that opens a gate.</summary>
+    /// <summary>Shell code that opens a gate.</summary>
     public string Opens(string gate) => $": > '{PathOf(gate)}'";
 
-    /// <summary>A command that prints before and after a gate, which has the job's name unless another is given.</summary>
+    /// <summary>A command that prints before and after waiting at a gate. The gate defaults to the job's name.</summary>
     public string Command(string job, int exitCode = 0, string? gate = null) => $"echo before; {Begin(job)}; {Wait(gate ?? job)}; echo after; exit {exitCode}";
 
     /// <summary>A command that only SIGKILL ends.</summary>
     public string IgnoringSigterm(string job) => $"trap '' TERM; {Command(job)}";
 
-    /// <summary>A command that ends at once. It leaves a daemon behind that prints after the gate, and then opens <c>JOB.wrote</c>.</summary>
+    /// <summary>A command that exits at once but leaves a daemon, which waits at the gate, prints, and then opens <c>JOB.wrote</c>.</summary>
     public string LeavingDaemon(string job) => $"({Wait(job)}; echo late && {Opens(job + ".wrote")}) & {Begin(job)}";
 
     public void Open(string gate) => File.WriteAllText(PathOf(gate), "");
@@ -32,7 +32,7 @@ internal sealed class Gates(string folder)
 
     public int Starts(string job) => Lines(job).Length;
 
-    /// <summary>The process of the job's first start.</summary>
+    /// <summary>The PID of the job's first start.</summary>
     public int Pid(string job) => Number(job, 0);
 
     public int Shim(string job) => Number(job, 1);

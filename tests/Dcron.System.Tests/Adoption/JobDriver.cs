@@ -4,21 +4,21 @@ using System.Text.Json.Nodes;
 namespace Dcron.SystemTests.Adoption;
 
 /// <summary>Runs shell jobs once each through the command line, and reads their executions by the job's name.</summary>
-/// <param name="dcron">Takes a command line and its standard input.</param>
+/// <param name="dcron">Runs the CLI with a command line and standard input.</param>
 internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<string> logs)
 {
     private const int Unreachable = 3;
 
     private readonly Dictionary<string, string> executions = [];
 
-    /// <summary>Talks to the API of a node without authentication.</summary>
+    /// <summary>Creates a driver that calls a node's API without authentication.</summary>
     public static JobDriver Of(Func<TestNode> asked, Func<string> logs) => new(
         (line, input) => CliRun.OfAsync(line.Split(' '), input, $"{asked().Http.BaseAddress}", terminal => terminal with { Clock = TimeProvider.System }),
         logs);
 
     public string IdOf(string job) => executions[job];
 
-    /// <summary>Tries again while there is no scheduler, or it does not know of a new executor yet.</summary>
+    /// <summary>Runs a CLI command, retrying while there is no scheduler or the scheduler does not know a new executor yet.</summary>
     public async Task<CliRun> TryAsync(string line, string input = "")
     {
         CliRun? run = null;
@@ -47,7 +47,7 @@ internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<s
         await RunAgainAsync(job, job);
     }
 
-    /// <param name="alias">Takes the place of the job's name when this execution is read.</param>
+    /// <param name="alias">The name under which this execution is looked up, instead of the job's name.</param>
     public async Task RunAgainAsync(string job, string alias) => executions[alias] = (await DcronAsync($"job run {job} --key {alias}")).Trim();
 
     public async Task<JsonNode> ExecutionAsync(string job) => JsonNode.Parse(await DcronAsync($"execution show {IdOf(job)} -o json"))!;
@@ -62,13 +62,13 @@ internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<s
         return attempt!;
     }
 
-    /// <summary>The scheduler knows that they have started.</summary>
+    /// <summary>Waits until the scheduler knows that the jobs have started.</summary>
     public async Task UntilStartedAsync(params string[] jobs)
     {
         foreach (var job in jobs) await UntilAttemptAsync(job, "has started", attempt => attempt["startedAt"] is not null);
     }
 
-    /// <summary>The execution once it has an outcome and its attempts have ended.</summary>
+    /// <summary>Returns the execution once it has an outcome and its attempts have ended.</summary>
     public async Task<JsonNode> EndOfAsync(string job)
     {
         JsonNode? execution = null;
@@ -77,8 +77,8 @@ internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<s
         return execution!;
     }
 
-    /// <summary>Waits for the end, and then for the history, which may get an attempt's output later than the scheduler its outcome.</summary>
-    /// <param name="attempts">Each as its outcome, exit code and output, separated by spaces.</param>
+    /// <summary>Waits for the outcome and then for the output, which may reach the history later, and asserts both.</summary>
+    /// <param name="attempts">The expected attempts, each as outcome, exit code and output, separated by spaces.</param>
     public async Task EndsWithAsync(string job, params string[] attempts)
     {
         var execution = await EndOfAsync(job);

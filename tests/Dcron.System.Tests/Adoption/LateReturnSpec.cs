@@ -58,7 +58,7 @@ public sealed class LateReturnSpec : IAsyncDisposable
         await Folders.DeleteAsync(gates.Folder);
     }
 
-    // The other reload specs have no TLS, where the gateway also checks what a linked executor says against its certificate.
+    // Covers a reload with TLS, which the other reload specs lack. With TLS, the gateway also checks a linked executor's claims against its certificate.
     private async Task RetagAsync(TestNode node, string kind)
     {
         await File.AppendAllTextAsync(Path.Combine(worker.Data, "node.conf"), $"\ndcron.node.tags.kind = {kind}\n");

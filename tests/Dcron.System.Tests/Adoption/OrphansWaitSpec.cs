@@ -2,7 +2,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>Without adoption the shim still reads what commands and their daemons print, so none dies of SIGPIPE with its node.</summary>
+/// <summary>Even without adoption, the shim reads the output of commands and their daemons, so none gets SIGPIPE when its node exits.</summary>
 public sealed class OrphansWaitSpec
 {
     [Fact]
@@ -34,7 +34,7 @@ public sealed class OrphansWaitSpec
         gates.Open("daemon");
         await gates.UntilOpenAsync("daemon.wrote");
 
-        // The shim is no descendant of the test any more, and the test kit must end it all the same.
+        // The shim is no longer a descendant of the test process, but the test kit must still end it.
         var shim = Assert.Single(node.Shims.Running);
         await node.Shims.DisposeAsync();
         await Gates.UntilGoneAsync(shim);

@@ -19,7 +19,7 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
         await using var node = TestNode.StartAsSetUp("worker", worker.Data, new HttpClient());
         var jobs = new JobDriver((line, input) => first.DcronAsync(line, input), () => $"{first.Log}\n===== worker\n{node.Log}");
         await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
-        // Nothing fences a job that allows overlap.
+        // Jobs that allow overlap are never fenced.
         await jobs.RunAsync("asked", Gates.Command("asked"), new { target = new { tags = new { kind = "worker" } }, overlap = "allow" });
         await Gates.UntilBegunAsync("asked");
         await node.KillAsync();
