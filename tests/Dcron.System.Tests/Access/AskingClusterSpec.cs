@@ -9,7 +9,7 @@ namespace Dcron.SystemTests.Access;
 public sealed class AskingClusterSpec(AskingCluster cluster)
 {
     [Fact]
-    public async Task A_token_is_made_used_listed_and_revoked_on_the_command_line()
+    public async Task A_token_can_be_created_used_listed_and_revoked_with_the_CLI()
     {
         var made = await DcronAsync(cluster.Admin, "token create deploy --role editor --label team=shop --for 30d");
         Assert.True(Token.TryParse(made.Out, out var token, out _), made.Error);
@@ -29,7 +29,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_revocation_on_one_node_cuts_the_streams_of_another()
+    public async Task Revoking_a_token_on_one_node_closes_its_streams_on_another()
     {
         var token = await cluster.TokenAsync("streams", Role.Viewer);
         await cluster.DoAsync("PUT /api/jobs/endless", AskingCluster.Document("endless", "db", "; sleep 600"));
@@ -53,7 +53,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task What_runs_for_another_team_is_neither_seen_nor_killed()
+    public async Task A_team_can_neither_see_nor_kill_the_runs_of_another_team()
     {
         var token = await cluster.TokenAsync("mail-team", Role.Operator, "mail");
         using var events = await cluster.OpenAsync(token, "GET /api/events");
@@ -86,7 +86,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task An_editor_stays_within_their_labels()
+    public async Task An_editor_can_change_only_jobs_with_their_labels()
     {
         var token = await cluster.TokenAsync("blog-team", Role.Editor, "blog");
         await cluster.DoAsync("PUT /api/jobs/ledger", AskingCluster.Document("ledger", "db"));
@@ -105,7 +105,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_job_that_its_team_deletes_as_in_Dkron_takes_its_history_along()
+    public async Task Deleting_a_job_through_the_Dkron_API_also_deletes_its_history()
     {
         await cluster.JobWithRunAsync("sitemap", "seo");
 
@@ -116,7 +116,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task What_a_viewer_exports_has_no_values_and_is_not_imported()
+    public async Task A_viewers_export_is_masked_and_cannot_be_imported()
     {
         const string dkron = $$$"""
             {"name": "hook", "displayname": "The hook", "metadata": {"team": "hooks"}, "schedule": "@manually", "executor": "http",
@@ -137,7 +137,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_file_in_the_data_folder_lets_an_administrator_back_in_at_once()
+    public async Task An_admin_token_file_in_the_data_directory_grants_access_immediately()
     {
         var token = AdminTokenFile.Write(cluster.Data, fingerprint: null);
 
@@ -148,7 +148,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Only_a_proxy_is_believed_for_whom_it_asks()
+    public async Task Trusts_X_Forwarded_For_only_from_a_configured_proxy()
     {
         Assert.Equal(("127.0.0.1", "192.0.2.7"), (await FromAsync(cluster.Endpoint), await FromAsync(cluster.OtherEndpoint)));
 
@@ -158,7 +158,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Metrics_may_be_open() => Assert.Equal(200, (await cluster.SendAsync(token: null, $"GET {cluster.OtherEndpoint}/metrics")).Status);
+    public async Task Open_metrics_need_no_token() => Assert.Equal(200, (await cluster.SendAsync(token: null, $"GET {cluster.OtherEndpoint}/metrics")).Status);
 
     private Task<CliRun> DcronAsync(string token, string line) =>
         CliRun.OfAsync(line.Split(' '), endpointVariable: cluster.Endpoint, change: CliRun.With(("DCRON_TOKEN", token)));

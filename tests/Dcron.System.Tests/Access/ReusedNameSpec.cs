@@ -12,7 +12,7 @@ namespace Dcron.SystemTests.Access;
 public sealed class ReusedNameSpec(AskingCluster cluster)
 {
     [Fact]
-    public async Task A_run_of_a_deleted_job_is_hidden_from_the_team_that_gets_its_name()
+    public async Task A_run_of_a_deleted_job_is_hidden_from_a_team_that_reuses_its_name()
     {
         var heir = await cluster.TokenAsync("heirs", Role.Editor, "heirs");
         await cluster.DoAsync("PUT /api/jobs/estate", AskingCluster.Document("estate", "founders", "; sleep 600"));
@@ -42,7 +42,7 @@ public sealed class ReusedNameSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Charts_and_events_have_the_runs_and_backfills_of_a_job_but_not_those_of_its_predecessor()
+    public async Task Charts_and_events_exclude_the_runs_of_a_deleted_job_with_the_same_name()
     {
         var buyer = await cluster.TokenAsync("buyers", Role.Viewer, "buyers");
         using var events = await cluster.OpenAsync(buyer, "GET /api/events");
@@ -89,7 +89,7 @@ public sealed class ReusedNameSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Deleting_a_job_leaves_the_trash_entry_and_the_history_of_its_predecessor()
+    public async Task Deleting_a_job_keeps_the_trash_entry_and_history_of_its_predecessor()
     {
         var (first, second) = (await cluster.TokenAsync("owners", Role.Editor, "owners"), await cluster.TokenAsync("tenants", Role.Editor, "tenants"));
         var run = await cluster.JobWithRunAsync("house", "owners");
@@ -145,7 +145,7 @@ public sealed class ReusedNameSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_team_cannot_depend_on_a_job_in_the_trash_of_another()
+    public async Task A_team_cannot_depend_on_the_deleted_job_of_another_team()
     {
         const string follower = """{"labels": {"team": "guests"}, "after": {"jobs": ["retired"]}, "work": {"kind": "noop"}}""";
         await cluster.DoAsync("PUT /api/jobs/retired", AskingCluster.Document("retired", "founders"));

@@ -57,7 +57,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Without_a_caller_only_what_is_open_answers()
+    public async Task Only_public_routes_respond_without_authentication()
     {
         var run = ExecutionId.Parse("none.20261124T070000Z");
         foreach (var row in RouteRows.All)
@@ -74,7 +74,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Routes_and_commands_admit_by_role_and_label()
+    public async Task Routes_and_commands_authorize_by_role_and_label()
     {
         RouteRow[] rows = [.. RouteRows.Commands.Select(row => new RouteRow(row.Who, "POST /api/ops", $$"""{"line": "{{row.Line}}"}""")), .. RouteRows.All];
         var usual = new Dictionary<RouteRow, int>();
@@ -101,7 +101,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public Task The_client_of_a_page_admits_by_role_and_label() => WalkAsync("client", async (walk, token, run) =>
+    public Task The_UI_client_authorizes_by_role_and_label() => WalkAsync("client", async (walk, token, run) =>
     {
         await using var circuit = cluster.Services.CreateAsyncScope();
         var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();

@@ -8,7 +8,7 @@ public sealed class SecretInputSpec(AskingCluster cluster)
     private const string Value = "sesame-4711";
 
     [Fact]
-    public async Task The_command_gets_the_value_and_not_even_an_administrator_reads_it()
+    public async Task The_command_receives_a_secret_input_that_not_even_an_administrator_can_read()
     {
         var work = new { kind = "shell", command = "echo \"$DCRON_INPUT_PIN has ${#DCRON_INPUT_PIN} characters\"" };
         var inputs = new[] { new { name = "pin", kind = "secret" } };

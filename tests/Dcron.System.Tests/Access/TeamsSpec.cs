@@ -18,7 +18,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
     private IDcronClient Client => cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
 
     [Fact]
-    public async Task A_token_cannot_pass_for_somebody_else()
+    public async Task A_token_cannot_impersonate_another_user()
     {
         await cluster.DoAsync("PUT /api/jobs/invoices", AskingCluster.Document("invoices", "billing"));
         var token = await cluster.TokenAsync("mallory", Role.Operator, "billing");
@@ -39,7 +39,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
     [InlineData("executions", "/api/executions?state=ended&limit=1")]
     [InlineData("of-job", "/api/jobs/paged-of-job/executions?limit=1")]
     [InlineData("audit", "/api/jobs/paged-audit/audit?limit=1")]
-    public async Task A_cursor_tells_a_team_nothing_and_works_on_another_node(string name, string list)
+    public async Task A_cursor_is_opaque_to_a_team_and_works_on_another_node(string name, string list)
     {
         var job = "paged-" + name;
         await cluster.JobWithRunAsync(job, job);
@@ -97,7 +97,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_pause_from_a_backup_keeps_its_start()
+    public async Task A_pause_restored_from_a_backup_keeps_its_start_time()
     {
         var (client, began) = (Client, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 

@@ -9,7 +9,7 @@ public sealed class LateReturnSpec : IAsyncDisposable
     private readonly TestMachine first = new("first"), worker = new("worker");
 
     [Fact]
-    public async Task Commands_are_fenced_or_cut_off_when_their_node_returns_too_late_and_ended_when_it_is_revoked()
+    public async Task Commands_are_terminated_when_their_node_returns_too_late_or_is_revoked()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         TestMachine.Done(await first.InitAsync());

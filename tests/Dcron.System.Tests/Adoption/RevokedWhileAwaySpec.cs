@@ -11,7 +11,7 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
     private Gates Gates => machine.Gates;
 
     [Fact]
-    public async Task Its_next_process_ends_the_commands_whether_it_must_ask_or_knows_from_its_files()
+    public async Task A_revoked_executor_ends_its_commands_whether_the_cluster_or_its_files_report_the_revocation()
     {
         TestMachine.Done(await first.InitAsync());
         await first.StartAsync();
