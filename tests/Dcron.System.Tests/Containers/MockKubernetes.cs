@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Dcron.SystemTests.Containers;
 
-/// <summary>An API server on loopback that lists the pods of one namespace by their labels, for one token.</summary>
+/// <summary>A mock API server on loopback that lists one namespace's pods by label and accepts one token.</summary>
 internal sealed class MockKubernetes : IAsyncDisposable
 {
     private const string Token = "of-the-service-account";
@@ -25,10 +25,10 @@ internal sealed class MockKubernetes : IAsyncDisposable
         app.Run(AnswerAsync);
     }
 
-    /// <summary>Null: the service account may not list them.</summary>
+    /// <summary>The pods to list. Null makes requests fail with 403, as if the service account lacked permission.</summary>
     public V1Pod[]? Pods { get; set; }
 
-    /// <summary>One that runs, with its remoting at a port of loopback.</summary>
+    /// <summary>Creates a running pod whose remoting port is on loopback.</summary>
     public static V1Pod Pod(V1PodTemplateSpec template, int remoting)
     {
         var spec = KubernetesJson.Deserialize<V1PodSpec>(KubernetesJson.Serialize(template.Spec));
@@ -36,8 +36,8 @@ internal sealed class MockKubernetes : IAsyncDisposable
         return new V1Pod { Metadata = template.Metadata, Spec = spec, Status = new() { Phase = "Running", PodIP = "127.0.0.1", ContainerStatuses = [] } };
     }
 
-    /// <summary>Writes a service account into the folder.</summary>
-    /// <returns>The variables that lead a node to both.</returns>
+    /// <summary>Starts the server and writes service account files to the directory.</summary>
+    /// <returns>Environment variables that point a node to the server and the service account.</returns>
     public async Task<Dictionary<string, string>> StartAsync(string folder)
     {
         await app.StartAsync();
@@ -49,7 +49,7 @@ internal sealed class MockKubernetes : IAsyncDisposable
             ["KUBERNETES_SERVICE_HOST"] = address.Host,
             ["KUBERNETES_SERVICE_PORT"] = $"{address.Port}",
             ["DCRON__CLUSTER__KUBERNETES__SERVICE_ACCOUNT"] = folder,
-            // Outside a pod the library takes the authority from here.
+            // Outside a pod, the client library reads the CA from this file.
             ["KUBECONFIG"] = Write("kubeconfig", $$"""
                 current-context: mock
                 contexts: [{ name: mock, context: { cluster: mock } }]

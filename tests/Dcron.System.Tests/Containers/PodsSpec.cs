@@ -6,7 +6,7 @@ using static Dcron.Fixtures.Deployment;
 
 namespace Dcron.SystemTests.Containers;
 
-/// <summary>The pods of the manifests as real processes, with a mock of Kubernetes and a collector. One story, since processes are dear.</summary>
+/// <summary>Runs the manifests' pods as real processes, with a mock Kubernetes API and an OTLP collector. It is one test, because processes are expensive to start.</summary>
 [Trait("tier", "release")]
 public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 {
@@ -80,7 +80,7 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         await UntilAsync("it says that it may not ask", () => worker.Process.Log.Contains("Check RBAC"));
         kubernetes.Pods = [MockKubernetes.Pod(Executor, worker.Remoting)];
         await UntilAsync("it says that none is there", () => worker.Process.Log.Contains("No running pod has the labels"));
-        // With wrong labels a node finds itself, which to Akka is the sign to begin a cluster.
+        // With wrong labels a node discovers itself, which Akka treats as the signal to form a cluster.
         kubernetes.Pods = [MockKubernetes.Pod(Scheduler, member.Remoting)];
         await UntilAsync("the member finds itself", () => member.Process.Log.Contains($"scheduler nodes through Kubernetes: 127.0.0.1:{member.Remoting}"));
         foreach (var pod in pods) Assert.Equal((true, false), (await pod.IsLiveAsync(), await pod.IsReadyAsync()));
@@ -122,7 +122,7 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         Assert.Matches("""dcron_executions_ended_total\{[^}]*outcome="Failed"\} 1\b""", await scheduler.ScrapeAsync());
     }
 
-    // The next scheduler node is at an address that only Kubernetes can tell.
+    // The second scheduler node's address can only be discovered through Kubernetes.
     private async Task<RunningPod> TraceAcrossTakeoverAsync(RunningPod first, RunningPod worker)
     {
         var gate = deployment.PathOf("gate");
@@ -187,7 +187,7 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         await PostAsync(scheduler, $"/api/jobs/{job}/run");
     }
 
-    // What is refused for want of a node is asked again.
+    // Retries the request, which is rejected until an eligible node is available.
     private Task PostAsync(RunningPod scheduler, string path) =>
         UntilAsync($"{path} is taken", async () => (await scheduler.Process.Http.PostAsJsonAsync(path, new { })).EnsureSuccessStatusCode().IsSuccessStatusCode);
 

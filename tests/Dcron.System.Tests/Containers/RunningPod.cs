@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace Dcron.SystemTests.Containers;
 
-/// <summary>The container of a pod as a process, moved to free ports of loopback.</summary>
+/// <summary>Runs a pod's container as a process, on free loopback ports.</summary>
 internal sealed class RunningPod
 {
     private readonly int[] ports = FreePorts.Next(3);
@@ -15,7 +15,7 @@ internal sealed class RunningPod
         (Container, spec) = (deployment.Pod(template, name), template.Spec.Containers[0]);
         string[] moved =
         [
-            // As in a cluster, the name by which it goes is not the address that Kubernetes tells.
+            // As in a real cluster, the advertised host name differs from the address that Kubernetes reports.
             "akka.remote.dot-netty.tcp.public-hostname=localhost", "akka.remote.dot-netty.tcp.hostname=127.0.0.1", $"akka.remote.dot-netty.tcp.port={Remoting}",
             "dcron.http.host=127.0.0.1", $"dcron.http.port={ports[1]}", "dcron.probes.host=127.0.0.1", $"dcron.probes.port={ports[2]}",
             "dcron.log.format=text", TestNode.ToleratesPauses, "dcron.client.timeout=60s",

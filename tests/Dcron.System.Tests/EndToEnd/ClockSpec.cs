@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A real node whose clock is put forward and back by an hour: nothing is early, nothing runs twice, and each due time has one explanation.</summary>
+/// <summary>Shifts a real node's clock forward and back. Nothing may run early or twice, and every due time must be accounted for.</summary>
 public sealed class ClockSpec
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -21,7 +21,7 @@ public sealed class ClockSpec
         var forward = await PutAsync(node, clock, Hour);
         await node.UntilAsync("runs of the hour ahead", () => runs.Read().Count(r => r.Due > forward) >= 4);
         var back = await PutAsync(node, clock, TimeSpan.Zero);
-        // What has been served in the hour ahead is not served again: the job rests until the clock has come there. Others go on.
+        // Due times of the hour ahead do not run again, so the job is idle until the clock catches up. Other jobs keep running.
         await node.Process.PutJobAsync("new", runs.Document("* * * * * *"));
         await node.UntilAsync("a run of a job that is new", () => Of("new").Count >= 1);
         var served = Of(RunFile.Job).Count;
@@ -43,7 +43,7 @@ public sealed class ClockSpec
         List<RunFile.Line> Of(string job) => [.. runs.Read().Where(r => r.Execution.StartsWith(job + ".", StringComparison.Ordinal))];
     }
 
-    // A process that is stopped while its clock goes on sees what one sees on a machine that slept.
+    // Simulates a suspended machine by stopping the process while its clock advances.
     [Fact]
     public async Task A_sleep_of_two_hours_runs_only_what_the_policy_of_each_job_wants()
     {
@@ -59,7 +59,7 @@ public sealed class ClockSpec
         await node.Process.SignalAsync("CONT");
         await node.UntilAsync("runs after the sleep", () => runs.Read().Count(r => r.Due > woke) >= 4);
 
-        // What is late by less than a minute is merely late, and one may have been on its way.
+        // A run less than a minute late is not a misfire, and one run may have been starting at the suspend.
         Assert.DoesNotContain(runs.Read(), r => r.Due > slept.AddSeconds(2) && r.Due < woke.AddSeconds(-61));
         Assert.All(await runs.UnrunAsync(node.Process, () => node.Process.Log), e => Assert.Contains("misfire", e.GetProperty("reason").GetString()));
     }
@@ -72,7 +72,7 @@ public sealed class ClockSpec
         return clock;
     }
 
-    // The process looks at the file once a second; the date of its answers tells when it has.
+    // The process reads the clock file once a second. The Date header of its responses shows when it has.
     private static async Task<DateTimeOffset> PutAsync(OneNode node, ShiftedClock clock, TimeSpan from)
     {
         var now = clock.Put(from);

@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Most specs with several node processes run one after the other. The longest run beside them, so that this queue does not end last.</summary>
+/// <summary>Runs most multi-process specs sequentially. The longest stay outside the collection, so that it does not finish last.</summary>
 [CollectionDefinition(Name)]
 public sealed class ClustersCollection
 {

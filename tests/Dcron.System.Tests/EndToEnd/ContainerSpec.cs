@@ -6,7 +6,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A node that is process 1, as the program of a container is: here of a process namespace.</summary>
+/// <summary>Runs a node as process 1 of a PID namespace, as in a container.</summary>
 public sealed class ContainerSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-first-").FullName;
@@ -75,7 +75,7 @@ public sealed class ContainerSpec : IAsyncDisposable
         first = await ChildAsync(outside.Id, "dotnet");
     }
 
-    // By name, because process 1 also inherits the shims of earlier nodes.
+    // Matches by name, because process 1 also inherits the shims of earlier nodes.
     private Task<int> NodeAsync() => ChildAsync(first, "dotnet");
 
     private Task UntilReadyAsync() =>

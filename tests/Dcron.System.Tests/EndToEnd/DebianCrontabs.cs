@@ -1,13 +1,13 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>The crontab files that Debian packages ship, as <c>./build.sh deps</c> unpacked them, and what is known of their lines.</summary>
+/// <summary>The crontabs that Debian packages ship, as unpacked by <c>./build.sh deps</c>, and the expected result for each line.</summary>
 internal static class DebianCrontabs
 {
     private const string Path = "/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin";
 
-    /// <param name="Command">How the command begins; the whole of it is compared with the file.</param>
-    /// <param name="Due">Whether the line is due at a minute, in the words of this test instead of cron's.</param>
-    /// <param name="PathVariable">PATH of the file; null: not set there.</param>
+    /// <param name="Command">A prefix of the command. The full command is compared with the file.</param>
+    /// <param name="Due">Whether the line is due at a given minute, independently of the cron parser.</param>
+    /// <param name="PathVariable">The PATH that the file sets, or null.</param>
     public sealed record Line(string File, string Schedule, string Command, Func<DateTimeOffset, bool> Due, string? PathVariable = null);
 
     public static readonly Line[] KnownLines =
@@ -33,7 +33,7 @@ internal static class DebianCrontabs
     public static bool IsDebian => File.Exists("/usr/bin/dpkg");
 
     /// <summary>Every file in etc/cron.d and every etc/crontab of the packages, by its path below <see cref="Folder"/>.</summary>
-    /// <exception cref="InvalidOperationException">A package is not there.</exception>
+    /// <exception cref="InvalidOperationException">A package is missing.</exception>
     public static IReadOnlyList<string> SystemFiles()
     {
         var absent = KnownLines.Select(l => l.File).Where(f => !File.Exists(System.IO.Path.Combine(Folder, f))).Distinct().ToList();
@@ -48,7 +48,7 @@ internal static class DebianCrontabs
         ];
     }
 
-    /// <summary>Numbers and texts of the lines that are neither blank nor a comment nor a variable.</summary>
+    /// <summary>The number and text of each line that is not blank, a comment or a variable.</summary>
     public static IReadOnlyList<(int Number, string Text)> JobLines(string file) =>
     [
         .. File.ReadAllLines(System.IO.Path.Combine(Folder, file)).Select((text, i) => (i + 1, text.Trim()))

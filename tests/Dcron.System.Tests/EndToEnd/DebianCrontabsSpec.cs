@@ -2,10 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// <c>dcron crontab import --system</c> of the files that Debian's own packages ship, into a real node. It has no executor: the lines are
-/// real, and must not run on the machine of whoever tests.
-/// </summary>
+/// <summary>Imports the crontabs of Debian's packages into a real node. The node has no executor, because these real commands must not run on the test machine.</summary>
 public sealed class DebianCrontabsSpec : IAsyncLifetime
 {
     private OneNode node = null!;
@@ -21,7 +18,7 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
         if (node is not null) await node.DisposeAsync();
     }
 
-    // One node for all steps. The first two leave it empty.
+    // The steps share one node. The first two leave it empty.
     [Fact]
     public async Task Imports_what_is_valid_and_reports_the_rest()
     {

@@ -7,7 +7,7 @@ using static Dcron.Fixtures.TestMachine;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Every machine is lost, and the cluster comes back from what the manual says to keep.</summary>
+/// <summary>Tests recovery from the loss of every machine, using only the backups that the manual recommends.</summary>
 public sealed class DisasterRecoverySpec : IAsyncDisposable
 {
     private readonly TestMachine machine = new("n1");
@@ -94,7 +94,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         return Until.TrueAsync("the job runs", () => Runs.Read().Count >= before + times, () => machine.Log);
     }
 
-    // The daily snapshot, taken now and moved off the machine.
+    // Takes the daily snapshot immediately, and stores it outside the data directory.
     private async Task<string> TakeSnapshotAsync()
     {
         var (settings, cancel) = (ManagedEtcdSettings.Of((await machine.LoadAsync()).Storage), TestContext.Current.CancellationToken);

@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>What a Dkron client does on its first day, against a real <c>dcrond</c>.</summary>
+/// <summary>Tests a Dkron client's basic operations against a real <c>dcrond</c>.</summary>
 public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
 {
     [Fact]
@@ -98,7 +98,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     public async Task Every_metric_of_Dcron_is_documented()
     {
         var page = Page.Of("docs/reference/metrics.md").Text;
-        // A histogram appears with its first value, and this may be the node's first job.
+        // A histogram is only exported after its first value, and the node may not have run a job yet.
         await PostAsync("/v1/jobs", """{"name":"measured","schedule":"@manually","executor":"shell","executor_config":{"command":"true"}}""", 201);
         var scraped = await Until.SeenAsync(
             "a journal write is measured", () => node.Process.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative)),

@@ -21,14 +21,14 @@ public sealed class DkronWebhookSpec
         await node.UntilAsync("both are told of", () => receiver.Taken.Count >= told.Length);
         Assert.Equal(told, receiver.Taken.Order(StringComparer.Ordinal));
 
-        // Nobody takes the next one before the node is dead.
+        // The receiver rejects the next webhook until the node has been killed.
         for (var i = 0; i < 100; i++) receiver.Answers.Enqueue(503);
         await node.RunJobAsync("fails");
         await node.Process.KillAsync();
         receiver.Answers.Clear();
         node.Process.Restart(InProcessNode.Of);
         await node.Process.UntilReadyAsync();
-        // Its output may have died with the node.
+        // The output may have been lost in the crash.
         await node.UntilAsync("the new process tells of it", () => receiver.Taken.Count(text => text.StartsWith("after fails false", StringComparison.Ordinal)) == 2);
         Assert.Single(receiver.Taken, text => text == told[1]);
     }

@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Real nodes on a real etcd: whichever processes die, no due time runs twice or vanishes.</summary>
+/// <summary>Real nodes on a real etcd: whichever processes are killed, no due time runs twice or goes unrecorded.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class EtcdClusterSpec : IAsyncDisposable
 {

@@ -2,7 +2,7 @@ using Dcron.Testing.Servers;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>An etcd of one or several real members, which the tests of its plugin know how to start.</summary>
+/// <summary>An etcd cluster of one or more real members, started with the helper from the persistence plugin's tests.</summary>
 public sealed class EtcdServers : IAsyncDisposable
 {
     private readonly EtcdServer[] members;
@@ -14,10 +14,10 @@ public sealed class EtcdServers : IAsyncDisposable
 
     public string Endpoint => Endpoints[0];
 
-    /// <summary>As for <c>--set</c>.</summary>
+    /// <summary>The endpoints in <c>--set</c> syntax.</summary>
     public string EndpointsSetting => $"akka.persistence.etcd.endpoints=[{string.Join(", ", Endpoints.Select(e => $"\"{e}\""))}]";
 
-    /// <param name="more">Further arguments of etcd.</param>
+    /// <param name="more">Additional command-line arguments for etcd.</param>
     public static async Task<EtcdServers> StartAsync(int count, params string[] more)
     {
         var servers = new EtcdServers(count, more);
@@ -34,13 +34,13 @@ public sealed class EtcdServers : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a member, with the data it had.</summary>
+    /// <summary>Starts a member with its existing data.</summary>
     public void Start(int member) => members[member].Launch(string.Join(',', members.Select(m => m.Peer)));
 
-    /// <summary>kill -9.</summary>
+    /// <summary>Kills a member with SIGKILL.</summary>
     public Task KillAsync(int member) => members[member].KillAsync();
 
-    /// <summary>Which member leads now. While they elect one, which a busy machine makes them do, it is waited for.</summary>
+    /// <summary>Returns the leader's index. Waits if an election is in progress, which happens on a busy machine.</summary>
     public async Task<int> LeaderAsync()
     {
         var leader = -1;

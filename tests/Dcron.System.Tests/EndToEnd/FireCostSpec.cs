@@ -6,10 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// What a fire costs a real node on SQLite, in bytes, which unlike seconds are much the same on every machine. The bounds are generous: at this
-/// rate what a node does anyway weighs more than in <c>./build.sh bench</c>.
-/// </summary>
+/// <summary>Measures the bytes allocated and written per run on a real SQLite node. Unlike timings, bytes hardly depend on the machine. The bounds are generous, because at this rate background work weighs more than in <c>./build.sh bench</c>.</summary>
 [Trait("tier", "release")]
 public sealed class FireCostSpec
 {
@@ -28,7 +25,7 @@ public sealed class FireCostSpec
         server.Run(http => http.Response.WriteAsync("""{"status":"accepted","queue":"default","position":17}"""));
         await server.StartAsync();
 
-        // This placement keeps them on the path that jobs with an ordinary schedule take.
+        // Round-robin placement keeps these jobs on the same code path as jobs with an ordinary schedule.
         var (work, target) = (new { kind = "http", url }, new { place = "round-robin" });
         await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 45_000, 4000);
     }
@@ -39,7 +36,7 @@ public sealed class FireCostSpec
         var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-cost-").FullName, FreePorts.Next(2));
         try
         {
-            // From the first end on, as under lasting load.
+            // Compress the history from the first result on, as under sustained load.
             string[] packed = ["dcron.history.pack-above=0"];
             await using var node = TestNode.Start("cost", ports[0], ports[1], folder, packed, TestNode.Conf("single.conf"));
             await node.UntilReadyAsync();
@@ -61,11 +58,11 @@ public sealed class FireCostSpec
         }
     }
 
-    // Once there were so many fires. Written is what was handed to the system, whatever its file system makes of that.
+    // Waits for a minimum number of runs. Written counts the bytes passed to system calls, regardless of the file system.
     private static async Task<(double Fires, double Allocated, double Written)> CountAsync(TestNode node, double least)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3), TimeProvider.System);
-        // Seldom, since the answers are counted too.
+        // Poll rarely, because the responses add to the counters.
         using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System);
         while (true)
         {

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>What <c>./build.sh run</c> starts on a fresh checkout.</summary>
+/// <summary>Tests the node that <c>./build.sh run</c> starts on a fresh checkout.</summary>
 public sealed class FirstRunSpec
 {
     private static readonly TimeSpan Shown = TimeSpan.FromSeconds(15);
@@ -17,7 +17,7 @@ public sealed class FirstRunSpec
         List<JsonElement> runs = [];
         await node.UntilAsync("a run is in the history", async () =>
             (runs = [.. (await node.Process.GetAsync("/api/jobs/hello/executions")).GetProperty("items").EnumerateArray().Where(e => e.GetProperty("outcome").GetString() == "Succeeded")]).Count > 0);
-        // Due, and not shown: how busy the machine is does not matter here.
+        // Check the due time rather than when the run appeared, so that machine load does not matter.
         Assert.Contains(runs, e => e.GetProperty("due").GetDateTimeOffset() < shownBy);
         await node.UntilAsync("the log says what was loaded, and that the node is ready", () =>
             node.Process.Log.Contains("Loaded 9 jobs", StringComparison.Ordinal)

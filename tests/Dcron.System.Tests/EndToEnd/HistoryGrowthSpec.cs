@@ -8,7 +8,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
-    // Takes a minute, the interval of trimming. The clock is put forward so that the scheduler's review of edited jobs comes before the first trim.
+    // Takes a minute, which is the trim interval. The clock is advanced so that the scheduler reviews edited jobs before the first trim.
     [Fact]
     public async Task A_lower_keep_trims_the_history_of_a_paused_job()
     {
@@ -50,7 +50,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
             return oldest is not null;
         });
 
-        // The limit is checked at a start, which saves waiting for the next minute.
+        // The limit is checked at startup, so a restart avoids waiting a minute.
         await node.Process.RestartAsync();
 
         const string warning = "The history reached dcron.history.sql.max-size, and older output or runs of noisy were removed";

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>What real work sees, and what becomes of it, on one real node.</summary>
+/// <summary>Tests the environment and the results of real jobs on one real node.</summary>
 [Collection(OneNodeCollection.Name)]
 public sealed class JobRunsSpec(OneNode node)
 {
@@ -35,7 +35,7 @@ public sealed class JobRunsSpec(OneNode node)
         var file = Path.Combine(node.Directory, "scheduled");
         await node.Process.PutJobAsync("scheduled", Shell($"echo $DCRON_TRIGGER $DCRON_DUE_TIME $(date +%s.%N) >> {file}", "* * * * * *"));
         List<string[]> lines = [];
-        // One that is slower than the next is still to come.
+        // A slow run may write its line after the next one, so wait until there is no gap.
         await node.UntilAsync("five runs, each due a second after the one before", () =>
         {
             if (!File.Exists(file)) return false;
@@ -169,7 +169,7 @@ public sealed class JobRunsSpec(OneNode node)
 
     private static int Lines(string file) => File.Exists(file) ? File.ReadAllLines(file).Length : 0;
 
-    // A zombie is dead; who reaps it is not the job's affair.
+    // A zombie counts as dead, because reaping it is not the job's responsibility.
     private static bool IsAlive(string pid)
     {
         try
