@@ -37,7 +37,7 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Pods_find_their_cluster_and_are_seen_from_outside()
+    public async Task Pods_discover_their_cluster_and_export_telemetry()
     {
         var worker = Start(Executor, Worker, [.. ExportTo(collector.Grpc), "dcron.telemetry.protocol=grpc", "dcron.node.tags.is=worker"]);
         var member = Start(Executor, "member",

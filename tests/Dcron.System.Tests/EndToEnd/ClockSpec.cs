@@ -8,7 +8,7 @@ public sealed class ClockSpec
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     [Fact]
-    public async Task An_hour_forward_and_back_runs_nothing_early_and_nothing_twice()
+    public async Task Shifting_the_clock_forward_and_back_runs_nothing_early_or_twice()
     {
         await using var node = new OneNode();
         var clock = await StartAsync(node);
@@ -45,7 +45,7 @@ public sealed class ClockSpec
 
     // Simulates a suspended machine by stopping the process while its clock advances.
     [Fact]
-    public async Task A_sleep_of_two_hours_runs_only_what_the_policy_of_each_job_wants()
+    public async Task Applies_the_misfire_policy_after_a_two_hour_suspend()
     {
         await using var node = new OneNode();
         var clock = await StartAsync(node);

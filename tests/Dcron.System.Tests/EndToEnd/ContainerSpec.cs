@@ -15,7 +15,7 @@ public sealed class ContainerSpec : IAsyncDisposable
     private int first;
 
     [Fact]
-    public async Task Learns_how_jobs_end_and_exits_with_its_node()
+    public async Task Process_1_preserves_job_exit_codes_and_exits_with_its_node()
     {
         await StartAsync();
         var node = await NodeAsync();
@@ -31,7 +31,7 @@ public sealed class ContainerSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task With_adopt_restarts_its_node_under_a_running_command_until_it_is_stopped()
+    public async Task With_adopt_process_1_restarts_its_node_and_keeps_commands_running()
     {
         await StartAsync("dcron.executor.orphans=adopt");
         var execution = await RunAsync($"echo before; touch {folder}/began; until [ -e {folder}/go ]; do sleep 0.1; done; echo after; exit 3");

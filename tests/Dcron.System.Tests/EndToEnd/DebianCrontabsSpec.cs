@@ -20,7 +20,7 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
 
     // The steps share one node. The first two leave it empty.
     [Fact]
-    public async Task Imports_what_is_valid_and_reports_the_rest()
+    public async Task Imports_valid_lines_and_reports_invalid_ones()
     {
         await An_anacrontab_is_reported_line_by_line_and_imports_nothing();
         await Bad_lines_are_listed_by_number_and_only_keep_going_imports_the_others();

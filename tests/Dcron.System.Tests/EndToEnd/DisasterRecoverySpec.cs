@@ -52,7 +52,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     [Theory]
     [InlineData("trust")]
     [InlineData("trust", "node.conf")]
-    public async Task A_machine_with_another_address_gets_the_settings_of_the_lost_node(params string[] kept)
+    public async Task Recovery_on_a_new_address_keeps_the_settings_of_the_lost_node(params string[] kept)
     {
         Done(await machine.InitAsync(["--store", "etcd", .. etcdPorts]));
         var before = await machine.LoadAsync();
@@ -70,7 +70,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Mark_restored_leaves_a_notice_where_the_scheduler_reads_it()
+    public async Task Mark_restored_writes_a_rollback_file_for_the_scheduler()
     {
         string[] mark = ["store", "mark-restored", "--data-dir", machine.Data, "--paused", "--catch-up"];
         Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync(mark)).ExitCode);

@@ -47,7 +47,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_running_job_is_busy()
+    public async Task A_running_job_is_listed_by_the_busy_endpoint()
     {
         await PostAsync("/v1/jobs?runoncreate", """{"name":"sleeper","schedule":"@manually","executor":"shell","executor_config":{"command":"sleep 120"}}""", 201);
 
@@ -57,7 +57,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Output_goes_where_processors_say_and_the_history_is_deleted_on_request()
+    public async Task Processors_redirect_the_output_and_the_history_can_be_deleted()
     {
         var folder = Path.Combine(node.Directory, "outputs");
         var job = """{"name":"filed","schedule":"@manually","executor":"shell","executor_config":{"command":"echo hallo"},"tags":{"server":"true:1"},"processors":{"files":{"log_dir":"<folder>"}}}""";
@@ -75,7 +75,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_short_run_has_ended_when_the_request_for_it_is_answered()
+    public async Task A_short_run_finishes_before_the_run_request_returns()
     {
         await PostAsync("/v1/jobs", """{"name":"short","schedule":"@manually","executor":"shell","executor_config":{"command":"echo done"}}""", 201);
         await node.UntilAsync("a run is listed as soon as it is answered", async () =>

@@ -4,7 +4,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class DkronWebhookSpec
 {
     [Fact]
-    public async Task Tells_of_each_execution_once_and_after_a_crash_of_what_nobody_has_taken()
+    public async Task Sends_webhooks_once_per_execution_and_resends_undelivered_ones_after_a_crash()
     {
         using var receiver = new WebhookReceiver();
         await using var node = new OneNode(

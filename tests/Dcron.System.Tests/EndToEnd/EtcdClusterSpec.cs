@@ -15,7 +15,7 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     private RunFile Runs => new(Path.Combine(cluster.Directory, "runs"));
 
     [Fact]
-    public async Task Three_nodes_survive_the_loss_of_etcd_of_the_scheduler_of_their_majority_and_of_all_nodes()
+    public async Task Survives_the_loss_of_etcd_the_scheduler_the_majority_and_all_nodes()
     {
         await StartAsync(members: 3, nodes: 3, "etcd.conf");
 
@@ -35,7 +35,7 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task With_a_lease_one_of_two_nodes_continues_alone_even_if_the_other_had_the_lowest_address()
+    public async Task With_a_lease_one_of_two_nodes_survives_losing_the_lowest_address_node()
     {
         await StartAsync(members: 1, nodes: 2, "etcd-lease.conf", TestNode.DetectsPauses, ThreeNodes.ArmsBriefly);
         var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);

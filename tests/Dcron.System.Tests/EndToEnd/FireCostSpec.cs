@@ -13,11 +13,11 @@ public sealed class FireCostSpec
     private const int WarmUpRounds = 5, MeasuredRounds = 5;
 
     [Fact]
-    public Task A_no_op_allocates_and_writes_little() =>
+    public Task A_no_op_run_stays_within_its_allocation_and_write_budget() =>
         AssertCostAsync(2000, i => new { name = $"job-{i}", schedule = "* * * * * *", work = new { kind = "noop" } }, 10_000, 1000);
 
     [Fact]
-    public async Task An_HTTP_request_allocates_and_writes_little()
+    public async Task An_HTTP_run_stays_within_its_allocation_and_write_budget()
     {
         var (builder, url) = (WebApplication.CreateEmptyBuilder(new()), $"http://127.0.0.1:{FreePorts.Next()}");
         builder.WebHost.UseKestrelCore().UseUrls(url);

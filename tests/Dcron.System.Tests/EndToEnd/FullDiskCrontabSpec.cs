@@ -21,7 +21,7 @@ public sealed class FullDiskCrontabSpec : IAsyncDisposable
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
     [Fact]
-    public async Task Lines_run_on_a_full_disk_get_their_history_after_the_cleanup_and_survive_a_restart_on_a_read_only_disk()
+    public async Task Crontab_lines_run_on_a_full_or_read_only_disk_and_record_history_after_cleanup()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var ports = FreePorts.Next(2);

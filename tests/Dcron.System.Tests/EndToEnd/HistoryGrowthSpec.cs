@@ -10,7 +10,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
 
     // Takes a minute, which is the trim interval. The clock is advanced so that the scheduler reviews edited jobs before the first trim.
     [Fact]
-    public async Task A_lower_keep_trims_the_history_of_a_paused_job()
+    public async Task Lowering_the_keep_limit_trims_the_history_of_a_paused_job()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs libfaketime");
         var clock = new ShiftedClock(Path.Combine(folder, "clock"));
@@ -38,7 +38,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_size_limit_removes_old_output_and_the_log_and_doctor_name_the_job()
+    public async Task The_size_limit_removes_old_output_and_warns_with_the_job_name()
     {
         await using var node = await OneNode.StartInProcessAsync("dcron.history.sql.max-size=1MiB");
         await node.Process.PutJobAsync("noisy", new { schedule = "* * * * * *", work = new { kind = "shell", command = "yes | head -c 250000" } });

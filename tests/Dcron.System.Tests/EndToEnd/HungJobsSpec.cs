@@ -5,7 +5,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class HungJobsSpec
 {
     [Fact]
-    public async Task A_node_short_of_file_descriptors_lets_hung_jobs_wait_and_starts_a_healthy_one()
+    public async Task A_node_low_on_file_descriptors_queues_hung_jobs_but_runs_a_healthy_one()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The open file limit is watched on Linux only.");
         await using var node = await OneNode.StartAsync("dcron.executor.max-running=1500");

@@ -9,7 +9,7 @@ public sealed class JobRunsSpec(OneNode node)
     private const string Never = "@manually";
 
     [Fact]
-    public async Task A_job_knows_who_it_is()
+    public async Task A_job_gets_its_identity_in_environment_variables()
     {
         await node.Process.PutJobAsync("who", Shell("env | grep ^DCRON_"));
 
@@ -30,7 +30,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task A_scheduled_job_knows_its_due_time_and_starts_at_it()
+    public async Task A_scheduled_job_gets_its_due_time_and_never_starts_early()
     {
         var file = Path.Combine(node.Directory, "scheduled");
         await node.Process.PutJobAsync("scheduled", Shell($"echo $DCRON_TRIGGER $DCRON_DUE_TIME $(date +%s.%N) >> {file}", "* * * * * *"));
@@ -50,7 +50,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task A_failing_job_is_tried_again_until_an_attempt_succeeds()
+    public async Task A_failing_job_is_retried_until_an_attempt_succeeds()
     {
         await node.Process.PutJobAsync("third-time-lucky", new
         {
@@ -70,7 +70,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task A_job_whose_last_attempt_fails_has_failed()
+    public async Task An_execution_fails_when_its_last_attempt_fails()
     {
         await node.Process.PutJobAsync("hopeless", new
         {
@@ -84,7 +84,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task What_a_job_writes_can_be_watched_while_it_runs()
+    public async Task Streams_the_output_of_a_running_job()
     {
         var go = Path.Combine(node.Directory, "go");
         await node.Process.PutJobAsync("talks", Shell($"echo first; until test -e {go}; do sleep 0.1; done; echo last"));
@@ -101,7 +101,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task A_timeout_ends_the_whole_process_group_also_those_who_do_not_listen()
+    public async Task A_timeout_kills_the_whole_process_group_even_if_SIGTERM_is_ignored()
     {
         var pids = Path.Combine(node.Directory, "pids");
         var deaf = $"sh -c 'trap \"\" TERM; echo $$ >> {pids}; while :; do sleep 1; done' &";
@@ -122,7 +122,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task After_pause_has_returned_nothing_more_is_written()
+    public async Task A_job_does_not_run_after_the_pause_command_returns()
     {
         var (witness, subject) = (Path.Combine(node.Directory, "witness"), Path.Combine(node.Directory, "subject"));
         await node.Process.PutJobAsync("witness", Shell($"echo x >> {witness}", "* * * * * *"));
@@ -143,7 +143,7 @@ public sealed class JobRunsSpec(OneNode node)
     }
 
     [Fact]
-    public async Task Http_work_calls_its_server_and_judges_the_answer()
+    public async Task An_HTTP_job_sends_its_request_and_checks_the_response()
     {
         await using var server = await FakeServer.StartAsync(request => request.EndsWith("/good", StringComparison.Ordinal) ? (200, "all well") : (503, "not today"));
         await node.Process.PutJobAsync("call", new

@@ -17,7 +17,7 @@ public sealed class JournalStreamSpec : IDisposable
     [InlineData(OwnOutput, "json", "{\"@t\":", "{\"@t\":")]
     [InlineData(OtherFile, "auto", "{\"@t\":", "{\"@t\":")]
     [InlineData(OwnOutput, "xml", "<2>dcrond: invalid configuration", "<2>  dcron.log.format")]
-    public async Task Lines_have_priorities_when_the_variable_names_the_output_and_no_format_is_set(string stream, string format, string first, string last)
+    public async Task Log_lines_have_syslog_priorities_if_JOURNAL_STREAM_matches_stdout_and_no_format_is_set(string stream, string format, string first, string last)
     {
         using var journal = new TcpListener(IPAddress.Loopback, 0);
         journal.Start();

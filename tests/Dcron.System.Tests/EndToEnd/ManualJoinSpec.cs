@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class ManualJoinSpec
 {
     [Fact]
-    public async Task A_node_whose_seed_is_down_joins_on_command_and_the_cluster_audits_it()
+    public async Task A_node_whose_seed_is_down_can_join_manually_and_the_join_is_audited()
     {
         using var files = new Loading();
         var ports = FreePorts.Next(5);
