@@ -49,11 +49,13 @@ internal static class DebianCrontabs
     }
 
     /// <summary>The number and text of each line that is not blank, a comment or a variable.</summary>
-    public static IReadOnlyList<(int Number, string Text)> JobLines(string file) =>
-    [
-        .. File.ReadAllLines(System.IO.Path.Combine(Folder, file)).Select((text, i) => (i + 1, text.Trim()))
-            .Where(l => l.Item2.Length > 0 && l.Item2[0] != '#' && !System.Text.RegularExpressions.Regex.IsMatch(l.Item2, @"^\w+\s*=", default, TimeSpan.FromSeconds(1))),
-    ];
+    public static IReadOnlyList<(int Number, string Text)> JobLines(string file)
+    {
+        var lines = File.ReadAllLines(System.IO.Path.Combine(Folder, file)).Select((text, i) => (Number: i + 1, Text: text.Trim()));
+        return [.. lines.Where(line => line.Text.Length > 0 && line.Text[0] != '#' && !IsVariable(line.Text))];
+
+        static bool IsVariable(string text) => System.Text.RegularExpressions.Regex.IsMatch(text, @"^\w+\s*=", default, TimeSpan.FromSeconds(1));
+    }
 
     private static string[] Files(string folder, string pattern) => Directory.Exists(folder) ? Directory.GetFiles(folder, pattern) : [];
 }
