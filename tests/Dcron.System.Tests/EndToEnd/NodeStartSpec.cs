@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A node that cannot start says why in one sentence, and ends with the code that <c>docs/operate/node-maintenance.md</c> promises.</summary>
+/// <summary>A node that cannot start explains why in one sentence, and exits with the code listed in <c>docs/operate/node-maintenance.md</c>.</summary>
 public sealed class NodeStartSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-start-").FullName;

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>One real node as <c>single.conf</c> sets it up, with its data in a folder of its own, and the real command line to talk to it.</summary>
+/// <summary>One real node with <c>single.conf</c> and its own data directory, and helpers that run the CLI against it.</summary>
 public sealed class OneNode : IAsyncLifetime
 {
     public const string Name = "only";
@@ -10,7 +10,7 @@ public sealed class OneNode : IAsyncLifetime
     /// <summary>The product's default, for specs that wait for a request to time out.</summary>
     public const string UsualTimeout = "dcron.client.timeout=10s";
 
-    // As a busy machine may take; dcron itself waits for 30 s.
+    // Allows for a busy machine, but stays below the CLI's own timeout of 30 s.
     private const string NoHaste = "dcron.client.timeout=25s";
 
     private readonly string[] settings;
@@ -21,17 +21,17 @@ public sealed class OneNode : IAsyncLifetime
     {
     }
 
-    /// <param name="settings">As for <c>--set</c>.</param>
+    /// <param name="settings">Settings in <c>--set</c> syntax.</param>
     internal OneNode(params string[] settings) => this.settings = settings;
 
     internal bool IsInProcess { get; init; }
 
     internal string Conf { get; init; } = "single.conf";
 
-    /// <summary>Variables of the process beside those of this one.</summary>
+    /// <summary>Environment variables for the node, in addition to those that it inherits.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
 
-    /// <summary>For specs of the program itself. Otherwise <c>dcron</c> runs inside the test's process, which is much cheaper.</summary>
+    /// <summary>Runs <c>dcron</c> as a separate process, for specs of the executable. Running it in the test process is much cheaper.</summary>
     internal bool StartsCliProcess { get; set; }
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("dcron-one-").FullName;
@@ -85,14 +85,14 @@ public sealed class OneNode : IAsyncLifetime
         return new ProgramRun(run.ExitCode, run.Out, run.Error);
     }
 
-    /// <summary>Triggers the job by the command line, and waits for the end of the execution.</summary>
+    /// <summary>Runs the job through the CLI, and waits for the execution to finish.</summary>
     public async Task<JsonElement> RunJobAsync(string job)
     {
         var id = (await DcronAsync("job", "run", job)).Out.Trim();
         return await EndOfAsync(id);
     }
 
-    /// <summary>The execution as the API shows it, once it has an outcome and its history is written.</summary>
+    /// <summary>Waits until the execution has an outcome and its history is written, and returns it from the API.</summary>
     public async Task<JsonElement> EndOfAsync(string execution)
     {
         JsonElement shown = default;

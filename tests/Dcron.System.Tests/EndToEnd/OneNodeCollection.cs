@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Specs that need a real node with the default settings, and look only at their own jobs.</summary>
+/// <summary>Specs that share a real node with the default settings. Each must use only its own jobs.</summary>
 [CollectionDefinition(Name)]
 public sealed class OneNodeCollection : ICollectionFixture<OneNode>
 {

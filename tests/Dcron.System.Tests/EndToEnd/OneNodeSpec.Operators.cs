@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>What operators do: the same program against the same node.</summary>
+/// <summary>Operator commands, with the same CLI and node.</summary>
 public sealed partial class OneNodeSpec
 {
     [Fact]

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>What a person does at a shell on the first day, with the real <c>dcron</c> against a real <c>dcrond</c>.</summary>
+/// <summary>Tests basic commands with the real <c>dcron</c> against a real <c>dcrond</c>.</summary>
 public sealed partial class OneNodeSpec : IClassFixture<OneNode>
 {
     private readonly OneNode node;

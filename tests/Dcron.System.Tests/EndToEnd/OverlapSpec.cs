@@ -24,7 +24,7 @@ public sealed class OverlapSpec(OneNode node)
 
         string FileOf(string overlap) => Path.Combine(node.Directory, overlap);
 
-        // It may be told to end before it has begun, or right after.
+        // SIGTERM may arrive just before or just after the command writes "begin".
         static string Command(string file) =>
             $"trap 'if [ \"$(tail -n 1 {file})\" = begin ]; then echo end >> {file}; fi; exit 1' TERM; echo begin >> {file}; n=0; while [ $n -lt 17 ]; do sleep 0.1; n=$((n+1)); done; echo end >> {file}";
     }

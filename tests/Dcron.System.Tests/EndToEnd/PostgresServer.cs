@@ -3,16 +3,13 @@ using Npgsql;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A PostgreSQL server of this test run, on a free loopback port and in a folder of its own; both are gone when it is disposed, or when
-/// the test process dies.
-/// </summary>
+/// <summary>A PostgreSQL server on a free loopback port, with a temporary directory. It stops when it is disposed or the test process dies.</summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
     public const string Password = "a-test's \"password\"; with=marks";
     private const string User = "dcron";
 
-    // Ends the server when its own standard input closes: that happens also when the test process is killed.
+    // Stops the server when standard input closes, which also happens if the test process is killed.
     private const string UntilStdinCloses = "exec 3<&0; \"$@\" </dev/null & server=$!; cat <&3 >/dev/null; kill -INT $server; wait $server";
 
     private readonly string folder;
@@ -28,8 +25,8 @@ public sealed class PostgresServer : IAsyncDisposable
         Host = "127.0.0.1", Port = Port, Username = User, Password = password, Database = database, Timeout = 30,
     }.ToString();
 
-    /// <param name="durable">False: faster, and safe against all but a crash of the machine.</param>
-    /// <exception cref="InvalidOperationException">No PostgreSQL is installed here, or it did not start; the message says why.</exception>
+    /// <param name="durable">Enables fsync. Without it the server is faster, and only a machine crash loses data.</param>
+    /// <exception cref="InvalidOperationException">PostgreSQL is not installed, or failed to start.</exception>
     public static async Task<PostgresServer> StartAsync(bool durable = false)
     {
         var binaries = FindBinaries();
@@ -58,7 +55,7 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes an empty database and returns its connection string.</summary>
+    /// <summary>Creates an empty database and returns its connection string.</summary>
     public async Task<string> CreateDatabaseAsync(string name)
     {
         await using var connection = new NpgsqlConnection(ConnectionString());
@@ -68,7 +65,7 @@ public sealed class PostgresServer : IAsyncDisposable
         return ConnectionString(name);
     }
 
-    /// <summary>Stops the server, at once and cleanly; the folder stays until it is disposed.</summary>
+    /// <summary>Performs a fast, clean shutdown. The directory remains until disposal.</summary>
     public async Task StopAsync()
     {
         NpgsqlConnection.ClearAllPools();

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>One run of a real executable, from its call to its exit code.</summary>
+/// <summary>The exit code and output of one run of a real executable.</summary>
 public sealed record ProgramRun(int ExitCode, string Out, string Error)
 {
     public string[] OutLines => Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -12,14 +12,14 @@ public sealed record ProgramRun(int ExitCode, string Out, string Error)
 
     public JsonElement Json => JsonElement.Parse(Out);
 
-    /// <summary>The <c>dcron</c> that lies beside the tests.</summary>
+    /// <summary>Runs the <c>dcron</c> in the test output directory.</summary>
     public static Task<ProgramRun> OfDcronAsync(string endpoint, string input, params string[] arguments) =>
         OfAsync(Path.Combine(AppContext.BaseDirectory, "dcron.dll"), input, new() { ["DCRON_ENDPOINT"] = endpoint, ["TZ"] = "UTC" }, arguments);
 
-    /// <summary>A <c>dcrond</c> that is expected to end by itself.</summary>
+    /// <summary>Runs a <c>dcrond</c> that is expected to exit by itself.</summary>
     public static Task<ProgramRun> OfDcrondAsync(params string[] arguments) => OfAsync(TestNode.Program, "", [], arguments);
 
-    /// <summary>Any program, with its arguments.</summary>
+    /// <summary>Runs any program, given with its arguments.</summary>
     public static Task<ProgramRun> OfAsync(string[] command) => OfAsync(command, "", []);
 
     private static Task<ProgramRun> OfAsync(string program, string input, Dictionary<string, string> environment, string[] arguments) =>

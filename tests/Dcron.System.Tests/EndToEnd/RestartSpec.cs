@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>One node that ends and comes back: what was, still is, and every due time between has one explanation.</summary>
+/// <summary>Restarts one node. Its state must survive, and every due time of the downtime must be accounted for.</summary>
 public sealed class RestartSpec
 {
     [Theory]
@@ -44,8 +44,7 @@ public sealed class RestartSpec
         var again = TimeProvider.System.GetUtcNow();
         await node.UntilAsync("new runs", () => runs.Read().Any(r => r.Due > again));
 
-        // What was missed is late by less than the threshold of a misfire, so it runs. What a killed process had begun, and only that, is
-        // lost: it kept a file of what it started.
+        // The missed due times are within the misfire threshold, so they run. Only an attempt that the killed process had started is lost, because the process recorded its starts in a file.
         var unrun = await runs.UnrunAsync(node.Process, () => node.Process.Log);
         Assert.InRange(unrun.Count, 0, killed ? 1 : 0);
         Assert.All(unrun, e => Assert.Equal(("Lost", OneNode.Name), (e.GetProperty("outcome").GetString(), e.GetProperty("node").GetString())));
@@ -73,7 +72,7 @@ public sealed class RestartSpec
         var log = node.Process.Log.Split('\n');
         Assert.Single(log, l => l.Contains("Draining: waiting for 1 running attempts", StringComparison.Ordinal));
         Assert.Contains(log, l => l.EndsWith("dcrond has stopped", StringComparison.Ordinal));
-        // That its heartbeat was late says how busy the machine is.
+        // Ignore late heartbeats, which only indicate a busy machine.
         Assert.DoesNotContain(log, l => (l.Contains(" WRN ", StringComparison.Ordinal) && !l.Contains("heartbeat", StringComparison.Ordinal)) || l.Contains(" ERR ", StringComparison.Ordinal));
 
         node.Process.Restart(InProcessNode.Of);

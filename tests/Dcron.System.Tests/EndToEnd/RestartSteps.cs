@@ -4,10 +4,10 @@ using Dcron.SystemTests.Night;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Features whose state must survive the restarts of <see cref="RestartSpec"/>. Each step returns what it checks after the restart.</summary>
+/// <summary>Features whose state must survive the restarts of <see cref="RestartSpec"/>. Each step returns a check to run after the restart.</summary>
 internal static class RestartSteps
 {
-    /// <summary>The lists decide the outcome and the retries, and the real exit code is kept.</summary>
+    /// <summary>Exit code lists decide the outcome and the retries, and the real exit code is kept.</summary>
     public static async Task<Func<Task>> ExitCodeListsAsync(OneNode node)
     {
         foreach (var code in new[] { 24, 2, 3 })
@@ -35,7 +35,7 @@ internal static class RestartSteps
             $"{run.GetProperty("outcome")} {string.Join(' ', run.GetProperty("attempts").EnumerateArray().Select(a => a.GetProperty("exitCode")))}";
     }
 
-    /// <summary>A frequent job runs exactly as often as it may fail.</summary>
+    /// <summary>A frequent, failing job is paused after exactly the configured number of failures.</summary>
     public static async Task<Func<Task>> PauseAfterFailuresAsync(OneNode node, WebhookReceiver alerts)
     {
         var runs = Path.Combine(node.Directory, "flaky-runs");
@@ -111,7 +111,7 @@ internal static class RestartSteps
         var labels = new { team = "repair" };
         string[] rerun = ["night", "1h", "--label", "team=repair", "--run-from", "head", "--yes"];
         await PutHeadAsync("@manually");
-        // No node has the tag, so the first due time holds up the second without a running process.
+        // No node has the tag, so the first due time blocks the second without a running process.
         await PutTailAsync(new { tags = new { gpu = "none" }, wait = "1h" });
         var due = "";
         for (var i = 1; i <= 2; i++)
@@ -145,7 +145,7 @@ internal static class RestartSteps
         Task UntilReportedAsync(string counts) => node.Process.UntilAnswersAsync("/api/night?when=1h&format=text&label=team%3Drepair", counts);
     }
 
-    /// <summary>The job extract fails, so that load is skipped. Returns the failed execution.</summary>
+    /// <summary>Makes the job <c>extract</c> fail, so that <c>load</c> is skipped. Returns the failed execution's ID.</summary>
     public static async Task<string> FailUpstreamAsync(TestNode node)
     {
         await node.PutJobAsync("extract", new { schedule = "@manually", work = new { kind = "shell", command = "false" } });

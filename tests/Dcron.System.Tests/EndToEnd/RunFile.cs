@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>What a job wrote of itself, outside Dcron: the truth about what ran.</summary>
+/// <summary>A file in which a job records its own runs, as evidence that is independent of Dcron.</summary>
 public sealed class RunFile(string path)
 {
     public const string Job = "tick";
@@ -25,16 +25,13 @@ public sealed class RunFile(string path)
         : [.. File.ReadAllLines(path).Select(l => l.Split(' ')).Select(p => new Line(
             DateTimeOffset.Parse(p[0], CultureInfo.InvariantCulture), p[1], int.Parse(p[2], CultureInfo.InvariantCulture), p[3]))];
 
-    /// <summary>
-    /// Holds what ran against what the API accounts for: every due time from the first to the last run is in the file once, or explained.
-    /// Returns the explanations of those that did not run.
-    /// </summary>
+    /// <summary>Compares the file with the API's accounting: every due time from the first to the last run must have run once or be explained. Returns the accounting entries of those that did not run.</summary>
     public async Task<IReadOnlyList<JsonElement>> UnrunAsync(TestNode asked, Func<string> evidence)
     {
         var lines = Read();
         var (first, last) = (lines.Min(l => l.Due), lines.Max(l => l.Due));
         var ran = lines.Select(l => l.Due).ToHashSet();
-        // What is in doubt waits for its node to come back, and is settled then or a little later; its record follows.
+        // An attempt with an unknown result is settled when its node returns, or shortly after, and is recorded later still.
         Dictionary<DateTimeOffset, JsonElement> accounting = [];
         await Until.TrueAsync(
             "every due time is settled",
@@ -45,7 +42,7 @@ public sealed class RunFile(string path)
             },
             evidence);
 
-        // What was waited for may have run meanwhile.
+        // A pending due time may have run during the wait.
         lines = Read();
         ran.UnionWith(lines.Select(l => l.Due));
         var doubled = lines.GroupBy(l => l.Due).Where(g => g.Count() > 1).SelectMany(g => g).ToList();

@@ -11,10 +11,10 @@ public sealed class SharedPostgres : IAsyncDisposable
     private PostgresServer? server;
     private int databases;
 
-    /// <summary>Makes an empty database and returns its connection string.</summary>
+    /// <summary>Creates an empty database and returns its connection string.</summary>
     public async Task<string> CreateDatabaseAsync() => await (await ServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
 
-    /// <summary>The server itself, which is not the caller's to stop.</summary>
+    /// <summary>Returns the shared server, which the caller must not stop.</summary>
     public async Task<PostgresServer> ServerAsync()
     {
         await starting.WaitAsync();

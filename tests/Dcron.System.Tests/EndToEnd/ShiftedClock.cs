@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>The wall clock of a process, put forward or back while it runs; its other clocks go on. Needs libfaketime (<c>./build.sh deps</c>).</summary>
+/// <summary>Shifts the wall clock of a running process, but not its monotonic clocks. Needs libfaketime (<c>./build.sh deps</c>).</summary>
 internal sealed class ShiftedClock
 {
     private readonly string file;
@@ -18,7 +18,7 @@ internal sealed class ShiftedClock
         ["LD_PRELOAD"] = Library,
         ["FAKETIME_TIMESTAMP_FILE"] = file,
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
-        // Else every wait of the runtime ends at once, and the process does nothing but wait again.
+        // Otherwise every wait in the runtime returns immediately, and the process spins.
         ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
         ["FAKETIME_CACHE_DURATION"] = "1",
     };
@@ -27,7 +27,7 @@ internal sealed class ShiftedClock
         Directory.GetDirectories("/usr/lib", "*-linux-gnu").Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("libfaketime is not installed: run ./build.sh deps.");
 
-    /// <summary>Returns what the process takes for now.</summary>
+    /// <summary>Sets the offset from real time, and returns the current time as the process sees it.</summary>
     public DateTimeOffset Put(TimeSpan from)
     {
         File.WriteAllText(file, from.TotalSeconds.ToString("+0;-0;+0", CultureInfo.InvariantCulture));

@@ -2,7 +2,7 @@ using Dcron.SystemTests.Ui;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>A scheduler process and a linked executor with one slot, which a hung job holds. The settings only shorten what is waited for.</summary>
+/// <summary>A scheduler process and a linked executor whose only slot is held by a hung job. The settings only shorten waits.</summary>
 public sealed class StallSpec : IAsyncDisposable
 {
     private const string Finding = "Node x is stalled (slots-full): 1 attempt overdue and waiting for a free slot, 1 of 1 in use. Jobs: hung";
@@ -83,7 +83,7 @@ public sealed class StallSpec : IAsyncDisposable
 
     private Task<CliRun> DoctorAsync() => CliRun.OfAsync(["doctor"], endpointVariable: Scheduler.Http.BaseAddress!.ToString());
 
-    // It throws unless the status is 200.
+    // Throws unless the response has a success status.
     private Task<string> GetAsync(string path) => Scheduler.Http.GetStringAsync(path, TestContext.Current.CancellationToken);
 
     private async Task<string?> MetricAsync() => (await GetAsync("/metrics")).Split('\n')

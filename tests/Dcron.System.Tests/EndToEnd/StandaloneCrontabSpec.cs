@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <summary><c>dcrond --crontab</c> as a restricted container runs it: as process 1, with a uid that has no account, in a read-only directory.</summary>
 public sealed class StandaloneCrontabSpec : IAsyncDisposable
 {
-    // The bind mount lets that uid read the program, wherever the checkout is. An unpublished build would look for UI files in root's home.
+    // The bind mount lets the container's uid read the program, wherever the checkout is. An unpublished build would look for UI files in root's home.
     private const string Container = """
         chmod 755 . && mkdir -m 1777 tmp program && mount --bind "$1" program && shift && export ASPNETCORE_STATICWEBASSETS=none &&
         exec setpriv --reuid 54321 --regid 54321 --clear-groups --pdeathsig KILL dotnet program/dcrond.dll "$@"

@@ -11,7 +11,7 @@ public sealed class ThreeNodes : IAsyncDisposable
     /// <summary>Longer than <see cref="ArmsBriefly"/>: a run that is due this long after a fault was planned after it.</summary>
     public static readonly TimeSpan BeyondArmed = TimeSpan.FromSeconds(5);
 
-    // A new scheduler may take long to find the nodes of a busy machine.
+    // On a busy machine, a new scheduler may be slow to find the nodes.
     private const string NoHaste = "dcron.scheduler.no-node-grace=1m";
 
     private readonly TestNode?[] nodes;
@@ -20,26 +20,26 @@ public sealed class ThreeNodes : IAsyncDisposable
 
     public string Directory { get; }
 
-    /// <summary>Those that have been started, in the order of the seed list.</summary>
+    /// <summary>The started nodes, in seed list order.</summary>
     public IReadOnlyList<TestNode> Nodes => [.. nodes.OfType<TestNode>()];
 
     public string AllLogs => string.Join("\n", Nodes.Select(n => $"===== {n.Name}\n{n.Log}"));
 
-    /// <summary>Starts three nodes on PostgreSQL, without seeds, and waits until each sees three members up. The first one schedules.</summary>
-    /// <param name="settings">Further HOCON, for all three.</param>
-    /// <param name="processes">How many of the first are processes. The others run in the test's process.</param>
+    /// <summary>Starts three nodes on PostgreSQL, without seeds, and waits until each sees three members up. The first is the active scheduler.</summary>
+    /// <param name="settings">Additional HOCON for all nodes.</param>
+    /// <param name="processes">How many nodes, counted from the first, are separate processes. The others run in the test process.</param>
     public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int processes) => StartAsync(
         "postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], processes, node => node.UntilReadyAsync());
 
-    /// <summary>Three processes, all with the same seed list.</summary>
-    /// <param name="order">Positions in the seed list.</param>
-    /// <param name="beforeNext">What is waited for before the next one starts.</param>
+    /// <summary>Starts three processes with the same seed list.</summary>
+    /// <param name="order">The start order, as positions in the seed list.</param>
+    /// <param name="beforeNext">Awaited after each node starts, before the next one does.</param>
     public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int[] order, Func<TestNode, Task> beforeNext) =>
         StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, order.Length, beforeNext);
 
-    /// <summary>The same on etcd, with as many nodes as wanted; the first has the lowest address.</summary>
-    /// <param name="more">A further file of settings that comes with dcrond.</param>
-    /// <param name="settings">As for <c>--set</c>.</param>
+    /// <summary>Starts any number of nodes on etcd. The first has the lowest address.</summary>
+    /// <param name="more">An additional configuration file that ships with dcrond.</param>
+    /// <param name="settings">Settings in <c>--set</c> syntax.</param>
     public static Task<ThreeNodes> StartOnEtcdAsync(EtcdServers etcd, int count, string more, string[] settings) => StartAsync(
         "etcd.conf",
         $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}",
@@ -96,7 +96,7 @@ public sealed class ThreeNodes : IAsyncDisposable
         return true;
     }, () => AllLogs);
 
-    /// <summary>The node that schedules now, as any living node tells.</summary>
+    /// <summary>Returns the active scheduler, as reported by the first running node.</summary>
     public async Task<TestNode> SchedulerAsync()
     {
         var living = Nodes.First(n => !n.HasExited);
