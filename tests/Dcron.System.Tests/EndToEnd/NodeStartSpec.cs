@@ -16,7 +16,7 @@ public sealed class NodeStartSpec : IAsyncDisposable
     [InlineData("dcron.node.drain-timeout=soon", "dcron.node.drain-timeout", "expected a duration")]
     [InlineData("dcron.http.host=0.0.0.0", "dcron.http.host", "dcron.security.allow-insecure")]
     [InlineData("akka.remote.dot-netty.tcp.hostname=0.0.0.0", "akka.remote.dot-netty.tcp.hostname", "dcron.security.allow-insecure")]
-    public async Task A_wrong_setting_is_named_with_its_remedy(string setting, string what, string remedy)
+    public async Task Reports_an_invalid_setting_with_its_remedy(string setting, string what, string remedy)
     {
         var run = await StartAsync(setting);
 
@@ -27,7 +27,7 @@ public sealed class NodeStartSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_wrong_command_line_is_named()
+    public async Task Reports_an_unknown_command_line_option()
     {
         var run = await ProgramRun.OfDcrondAsync("--prot", "8080");
 
@@ -38,7 +38,7 @@ public sealed class NodeStartSpec : IAsyncDisposable
     [Theory]
     [InlineData("dcron.http.port", "HTTP")]
     [InlineData("akka.remote.dot-netty.tcp.port", "remoting")]
-    public async Task A_port_in_use_is_named(string key, string what)
+    public async Task Reports_a_port_that_is_in_use(string key, string what)
     {
         using var holder = new TcpListener(IPAddress.Loopback, 0);
         holder.Start();
@@ -53,7 +53,7 @@ public sealed class NodeStartSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_store_that_cannot_be_opened_is_named()
+    public async Task Reports_a_store_that_cannot_be_opened()
     {
         var data = Path.Combine(folder, "data");
         await File.WriteAllTextAsync(data, "a file where the folder should be");

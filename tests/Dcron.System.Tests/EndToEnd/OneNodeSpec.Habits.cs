@@ -4,7 +4,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed partial class OneNodeSpec
 {
     [Fact]
-    public async Task A_created_job_is_run_and_its_logs_are_read()
+    public async Task Creates_and_runs_a_job_and_prints_its_logs()
     {
         await node.DcronAsync("job", "create", "welcome", "--schedule", Never, "--", "echo", "hello");
 
@@ -27,7 +27,7 @@ public sealed partial class OneNodeSpec
     }
 
     [Fact]
-    public async Task A_wait_outlasts_a_restart_of_the_node()
+    public async Task Run_with_wait_survives_a_node_restart()
     {
         await using var own = await OneNode.StartInProcessAsync();
         await own.DcronAsync("job", "create", "late", "--schedule", Never, "--retries", "1", "--retry-delay", "5s", "--", "test $DCRON_ATTEMPT = 2");
@@ -44,7 +44,7 @@ public sealed partial class OneNodeSpec
     }
 
     [Fact]
-    public async Task Killing_a_job_ends_the_wait_for_it_and_the_stream_of_its_logs()
+    public async Task Killing_a_job_ends_run_with_wait_and_the_log_stream()
     {
         await node.DcronAsync("job", "create", "hung", "--schedule", Never, "--", "echo started; sleep 600");
         var waiting = node.TryDcronAsync("run", "hung", "--wait");

@@ -4,7 +4,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed partial class OneNodeSpec
 {
     [Fact]
-    public async Task A_run_is_followed_to_its_end()
+    public async Task Run_with_follow_streams_the_output_and_exits_by_the_outcome()
     {
         await ApplyAsync("count", new { schedule = Never, work = new { kind = "shell", command = "echo one; echo two; exit $1" } });
 
@@ -18,7 +18,7 @@ public sealed partial class OneNodeSpec
     }
 
     [Fact]
-    public async Task What_is_exported_is_imported_and_pruned()
+    public async Task Import_with_prune_restores_exported_jobs_and_deletes_others()
     {
         foreach (var name in new[] { "move-1", "move-2" }) await ApplyAsync(name, new { schedule = "0 3 * * *", labels = new { owner = "movers" }, work = new { kind = "noop" } });
         var file = Path.Combine(node.Directory, "exported.yaml");
@@ -36,7 +36,7 @@ public sealed partial class OneNodeSpec
     }
 
     [Fact]
-    public async Task A_node_is_taken_out_of_work_and_given_back()
+    public async Task Drains_and_undrains_a_node()
     {
         Assert.StartsWith($"drained {OneNode.Name}", (await node.DcronAsync("node", "drain", OneNode.Name, "--wait", "60s", "--reason", "a new disk")).Out);
         Assert.Contains("a new disk", (await node.DcronAsync("node", "show", OneNode.Name)).Out);
@@ -45,12 +45,12 @@ public sealed partial class OneNodeSpec
     }
 
     [Fact]
-    public Task Doctor_advises_a_node_without_a_list_of_inherited_variables() => node.UntilAsync(
+    public Task Doctor_flags_a_node_without_an_allowlist_of_inherited_variables() => node.UntilAsync(
         "doctor names the node",
         async () => (await node.DcronAsync("doctor")).OutLines.Any(line => line.Contains($"jobs on {OneNode.Name} inherit", StringComparison.Ordinal)));
 
     [Fact]
-    public async Task Operators_look_into_the_node()
+    public async Task Doctor_and_pbm_inspect_the_node()
     {
         Assert.DoesNotContain((await node.DcronAsync("doctor")).OutLines, line => line.Contains(" fail ", StringComparison.Ordinal));
         Assert.Equal([OneNode.Name], (await node.DcronAsync("pbm", "dcron", "leader")).OutLines);

@@ -12,7 +12,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     private const string Never = "@manually";
 
     [Fact]
-    public async Task Jobs_of_a_yaml_file_and_of_a_json_file_run()
+    public async Task Runs_jobs_applied_from_YAML_and_JSON_files()
     {
         var file = Path.Combine(node.Directory, "yaml-runs");
         var yaml = Path.Combine(node.Directory, "jobs.yaml");
@@ -39,7 +39,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_job_is_listed_shown_paused_resumed_and_its_next_due_times_told()
+    public async Task Lists_shows_pauses_and_resumes_a_job_and_prints_its_next_due_times()
     {
         await ApplyAsync("yearly", new { schedule = "0 12 24 12 *", timezone = "Europe/Berlin", work = new { kind = "noop" } });
 
@@ -58,7 +58,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task One_is_told_why_a_job_ran_or_did_not()
+    public async Task Explains_why_a_job_did_or_did_not_run()
     {
         await ApplyAsync("ticks", new { schedule = "* * * * * *", work = new { kind = "noop" } });
         await ApplyAsync("gpu", new { schedule = "0 3 * * *", work = new { kind = "noop" }, target = new { tags = new { gpu = "yes" } } });
@@ -76,7 +76,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_run_with_other_arguments_shows_them_when_it_has_ended()
+    public async Task A_finished_run_shows_its_overridden_arguments_and_environment()
     {
         await ApplyAsync("level", new { schedule = Never, work = new { kind = "shell", command = "echo $LEVEL $1" } });
         var id = (await node.DcronAsync("job", "run", "level", "--env", "LEVEL=debug", "--", "--full")).Out.Trim();
@@ -129,7 +129,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [InlineData("node list")]
     [InlineData("cluster show")]
     [InlineData("crontab export")]
-    public async Task Every_verb_answers_a_program_in_json(string call)
+    public async Task Commands_support_JSON_output(string call)
     {
         await ApplyAsync("shape", new { schedule = "@yearly", work = new { kind = "noop" } });
 
@@ -139,7 +139,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Refusals_end_with_1_wrong_calls_with_2_and_no_answer_with_3()
+    public async Task Exits_with_1_if_rejected_2_on_usage_errors_and_3_if_unreachable()
     {
         var refused = await node.TryDcronAsync("job", "show", "there-is-none");
         Assert.Equal((1, "", "dcron: Job 'there-is-none' does not exist (404)"), (refused.ExitCode, refused.Out, Assert.Single(refused.ErrorLines)));

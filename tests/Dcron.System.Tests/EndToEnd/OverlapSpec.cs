@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class OverlapSpec(OneNode node)
 {
     [Fact]
-    public async Task Never_runs_two_at_once_though_each_takes_longer_than_the_time_between_them()
+    public async Task Overlap_policies_prevent_concurrent_runs_of_a_slow_job()
     {
         string[] policies = ["skip", "queue", "replace"];
         foreach (var overlap in policies) await node.Process.PutJobAsync(overlap, new { schedule = "* * * * * *", overlap, work = new { kind = "shell", command = Command(FileOf(overlap)) } });
@@ -30,7 +30,7 @@ public sealed class OverlapSpec(OneNode node)
     }
 
     [Fact]
-    public async Task A_run_takes_its_own_environment_and_arguments()
+    public async Task A_manual_run_can_override_environment_and_arguments()
     {
         await node.Process.PutJobAsync("overridden", new { schedule = "@manually", work = new { kind = "shell", command = "echo $LEVEL $1", environment = new { LEVEL = "info" } } });
 
@@ -42,7 +42,7 @@ public sealed class OverlapSpec(OneNode node)
     }
 
     [Fact]
-    public async Task A_kill_ends_all_processes_also_deaf_ones_in_groups_of_their_own_and_starts_no_retry()
+    public async Task A_kill_stops_all_descendants_despite_ignored_SIGTERM_and_starts_no_retry()
     {
         var pids = Path.Combine(node.Directory, "killed");
         await node.Process.PutJobAsync("hangs", new

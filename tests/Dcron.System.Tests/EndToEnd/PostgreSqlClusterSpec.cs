@@ -24,7 +24,7 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
     public ValueTask DisposeAsync() => cluster.DisposeAsync();
 
     [Fact]
-    public async Task No_due_time_is_lost_or_doubled_through_shutdown_drain_handover_and_crash()
+    public async Task No_due_time_is_lost_or_duplicated_through_shutdown_drain_handover_and_crash()
     {
         await Nodes_that_start_with_the_last_seed_form_one_cluster();
         await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));

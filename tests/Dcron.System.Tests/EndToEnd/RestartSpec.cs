@@ -8,7 +8,7 @@ public sealed class RestartSpec
     [Theory]
     [InlineData(false, "adopt")]
     [InlineData(true, "kill")]
-    public async Task Jobs_history_and_policies_outlive_the_process(bool killed, string orphans)
+    public async Task Jobs_history_and_policies_survive_a_restart(bool killed, string orphans)
     {
         using var hook = new WebhookReceiver();
         await using var node = await OneNode.StartAsync(
@@ -52,7 +52,7 @@ public sealed class RestartSpec
     }
 
     [Fact]
-    public async Task Sigterm_lets_running_work_end_refuses_requests_and_ends_with_0()
+    public async Task Sigterm_drains_running_jobs_refuses_requests_and_exits_with_0()
     {
         await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=120s");
         var (started, mayEnd, done) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "may-end"), Path.Combine(node.Directory, "done"));
@@ -82,7 +82,7 @@ public sealed class RestartSpec
     }
 
     [Fact]
-    public async Task What_a_stop_cuts_off_is_lost_as_after_a_crash_and_runs_again_where_the_job_says_so()
+    public async Task Attempts_interrupted_by_shutdown_are_lost_and_rerun_if_the_job_allows()
     {
         await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=100ms");
         var (started, alarmed) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "alarmed"));

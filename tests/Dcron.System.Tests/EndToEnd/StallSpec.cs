@@ -17,7 +17,7 @@ public sealed class StallSpec : IAsyncDisposable
     private string Gate => Path.Combine(folder, "gate");
 
     [Fact]
-    public async Task A_full_executor_shows_in_every_view_until_work_starts_again()
+    public async Task A_stalled_executor_shows_in_every_view_until_a_slot_is_free()
     {
         Start("s", "single.conf", "akka.cluster.roles=scheduler,api", "dcron.scheduler.stall-after=3s", "dcron.scheduler.no-node-grace=5m",
             $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0",

@@ -18,7 +18,7 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
     [Fact]
-    public async Task Follows_its_file_and_TZ_and_logs_output_and_failures()
+    public async Task Reloads_its_crontab_honors_TZ_and_logs_output_and_failures()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var (file, ports) = (Path.Combine(folder, "crontab"), FreePorts.Next(3));
