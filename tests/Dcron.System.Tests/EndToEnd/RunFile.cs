@@ -20,10 +20,18 @@ public sealed class RunFile(string path)
         work = new { kind = "shell", command = $"echo \"$DCRON_DUE_TIME $DCRON_EXECUTION_ID $DCRON_ATTEMPT $DCRON_NODE\" >> {path}" },
     };
 
-    public IReadOnlyList<Line> Read() => !File.Exists(path)
-        ? []
-        : [.. File.ReadAllLines(path).Select(l => l.Split(' ')).Select(p => new Line(
-            DateTimeOffset.Parse(p[0], CultureInfo.InvariantCulture), p[1], int.Parse(p[2], CultureInfo.InvariantCulture), p[3]))];
+    public IReadOnlyList<Line> Read()
+    {
+        if (!File.Exists(path)) return [];
+        return [.. File.ReadAllLines(path).Select(ParseLine)];
+
+        static Line ParseLine(string text)
+        {
+            var fields = text.Split(' ');
+            var due = DateTimeOffset.Parse(fields[0], CultureInfo.InvariantCulture);
+            return new Line(due, fields[1], int.Parse(fields[2], CultureInfo.InvariantCulture), fields[3]);
+        }
+    }
 
     /// <summary>Compares the file with the API's accounting: every due time from the first to the last run must have run once or be explained. Returns the accounting entries of those that did not run.</summary>
     public async Task<IReadOnlyList<JsonElement>> UnrunAsync(TestNode asked, Func<string> evidence)
