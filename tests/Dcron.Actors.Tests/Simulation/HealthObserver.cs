@@ -11,7 +11,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>The real health checks and alert rules over a simulated partition, in place of the actors that drive them.</summary>
+/// <summary>Runs the real health checks and alert rules on a simulated partition, without the actors that normally drive them.</summary>
 internal sealed class HealthObserver(DateTimeOffset since)
 {
     private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
@@ -31,7 +31,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
 
     public bool IsDue(DateTimeOffset now) => (now - lookedAt).Duration() >= Times.Interval;
 
-    /// <param name="probe">What a node's executor answers; null: nothing.</param>
+    /// <param name="probe">Returns the attempts of a node's executor, or null if it does not respond.</param>
     public void Look(Partition partition, IEnumerable<JobEvent> journal, ImmutableArray<NodeView> up, Func<string, NodeAttempts?> probe, DateTimeOffset now)
     {
         (lookedAt, nodes) = (now, up);
@@ -59,7 +59,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
         new FiringAlerts(book.Watches, null).ApplyTo(partition);
     }
 
-    /// <summary>What every view of the job renders; null: it is healthy, or stopped on purpose.</summary>
+    /// <summary>The finding that every view of the job shows. Null if the job is healthy or stopped on purpose.</summary>
     public Finding? FindingOf(JobId id, DateTimeOffset now)
     {
         var view = JobViews.Of(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);

@@ -3,7 +3,7 @@ using Akka.Event;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>An actor's address without an actor: what is told to it is handed to a function at once.</summary>
+/// <summary>An actor reference without an actor, which passes each message synchronously to a callback.</summary>
 internal sealed class Mailbox(string name, Action<object> take) : MinimalActorRef
 {
     public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / name;
@@ -13,7 +13,7 @@ internal sealed class Mailbox(string name, Action<object> take) : MinimalActorRe
     protected override void TellInternal(object message, IActorRef sender) => take(message);
 }
 
-/// <summary>Makes an error in the log of a round an error of the test.</summary>
+/// <summary>A logger that fails the test when an error is logged.</summary>
 internal sealed class ErrorsFail() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
 {
     public override bool IsDebugEnabled => false;

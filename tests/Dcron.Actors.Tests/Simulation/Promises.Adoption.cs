@@ -4,7 +4,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// A command under a shim ends with its true outcome if its node returns in time, and overlaps nothing even after it was recorded as lost.
+// Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other run even after it is recorded as lost.
 internal sealed partial class Promises
 {
     private readonly Dictionary<AttemptId, Outcome?> keepsOutcome = [];
@@ -26,10 +26,10 @@ internal sealed partial class Promises
         if (keepsOutcome.ContainsKey(id)) keepsOutcome[id] = outcome;
     }
 
-    /// <summary>Its node was late, lost its machine, or returned without adopt.</summary>
+    /// <summary>Allows the attempt to be lost, because its node returned late, lost its machine, or returned without adoption.</summary>
     public void MayBeLost(AttemptId id) => keepsOutcome.Remove(id);
 
-    /// <summary>One of the documented exceptions: its node was removed alive, downed by an operator, or returned without its start ledger.</summary>
+    /// <summary>Allows the attempt to overlap, as documented: its node was removed while alive, downed by an operator, or returned without its start ledger.</summary>
     public void MayOverlap(AttemptId id)
     {
         MayBeLost(id);
@@ -42,7 +42,7 @@ internal sealed partial class Promises
         foreach (var (index, e) in ends.Index())
         {
             if (!keepsOutcome.TryGetValue(e.Attempt, out var outcome)) continue;
-            // A withdrawn execution is planned again with the same IDs, also that of an attempt that was skipped before its due time.
+            // A withdrawn execution is planned again with the same IDs, including the ID of an attempt that was skipped before its due time.
             if (e.Result is { Outcome: Outcome.Skipped, StartedAt: null } && ends.Skip(index + 1).Any(later => later.Attempt == e.Attempt)) continue;
             Require(e.Result.Outcome == outcome, $"{e.Attempt} ended as {outcome} and its node returned in time, yet:\n{Story(e.Attempt.Execution)}");
             if (adopted.Contains(e.Attempt)) Coverage.Survived++;
@@ -50,7 +50,7 @@ internal sealed partial class Promises
     }
 }
 
-/// <summary>How often a scenario reached the cases that the promises are about.</summary>
+/// <summary>Counts how often a scenario reached each case of the adoption guarantees.</summary>
 internal sealed class AdoptionCoverage
 {
     public int Survived { get; set; }

@@ -11,7 +11,7 @@ internal sealed partial class Promises
 
     public void CalendarsAsked(CalendarCatalogue asked) => (calendars, excludedFrom) = (asked, null);
 
-    // Once that is answered without a node left out, nothing starts for a due time that lies ahead and is excluded.
+    // Once all nodes have confirmed the update, no excluded future due time may start.
     public void CalendarsAnswered(CalendarsRecorded answer, DateTimeOffset now)
     {
         if (answer.Version == calendars.Version && answer.Unreached.Count == 0) excludedFrom ??= now;
@@ -21,7 +21,7 @@ internal sealed partial class Promises
     {
         var execution = attempt.Id.Execution;
         if (excludedFrom is not { } from || execution.Due <= from || execution.Suffix != "") return;
-        // A node whose clock is ahead may have started before the answer; a retry belongs to what has started.
+        // A node whose clock is ahead may have started the execution before the reply, and its retries are then allowed.
         if (starts.Keys.Any(s => s.Execution == execution)) return;
         // An edit may have put the job under a blackout after the due time.
         Require(DefinitionsSince(execution).Any(d => d.Bind(calendars).WhyExcluded(execution.Due) is null), $"{attempt.Id} started, though a calendar excludes it:\n{Story(execution)}");

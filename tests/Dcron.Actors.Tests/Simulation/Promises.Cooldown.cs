@@ -3,17 +3,17 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// A cooldown skips exactly the due times during a run and shortly after it.
+// Guarantee: a cooldown skips exactly the due times during a run and during the cooldown after it.
 internal sealed partial class Promises
 {
-    /// <returns>How many runs followed a cooldown, and how many skips one caused after the end of a run.</returns>
+    /// <returns>The number of runs that followed a cooldown, and the number of skips that a cooldown caused after a run ended.</returns>
     public (int Runs, int Skips) CheckCooldowns()
     {
         var (runs, skips) = (0, 0);
         foreach (var events in Events().GroupBy(e => e.Job))
         {
             JobState? job = null;
-            // A run that was killed before the job got its cooldown may be forgotten.
+            // The scheduler may ignore a run that was killed before the job had a cooldown.
             var (certain, latest) = ((DateTimeOffset?)null, (DateTimeOffset?)null);
             foreach (var e in events)
             {

@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// A job with pauseAfterFailures never hands out more executions than may still fail, and is paused with the last failure.
+// Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is paused at the last failure.
 internal sealed partial class Promises
 {
     /// <returns>How often the guard paused a job.</returns>

@@ -6,14 +6,14 @@ namespace Dcron.Actors.Tests.Simulation;
 
 internal sealed partial class Promises
 {
-    /// <summary>Each end of a parent is recorded once with each follower, and each of those due times ran once, was skipped or waits.</summary>
+    /// <summary>Checks that each dependent job records each upstream result once, and that its due time ran once, was skipped or is waiting.</summary>
     public void CheckFollowers(JobTable jobs)
     {
         var events = Events().ToList();
         var places = events.OfType<JobEvent.ExecutionPlanned>().Where(e => e.InPlaceOf is not null).ToDictionary(e => e.Execution, e => e.InPlaceOf!);
         foreach (var end in events.OfType<JobEvent.ExecutionEnded>())
         {
-            // What a person runs again for its due time is told as what it takes the place of.
+            // A manual rerun is reported to dependent jobs as the execution that it replaces.
             if (places.TryGetValue(end.Execution, out var place))
             {
                 foreach (var follower in end.Followers) CheckRunsOnce(events, end.Execution with { Job = follower, Suffix = place });
@@ -22,7 +22,7 @@ internal sealed partial class Promises
 
             foreach (var follower in end.Followers)
             {
-                // What had ended before the follower was there is not for it.
+                // A dependent job does not receive results from before its creation.
                 if (jobs.Find(follower) is not { } job || end.At < job.CreatedAt) continue;
                 var owed = jobs.Find(end.Job)?.ParentOutbox.Undelivered.Any(u => u.Due == end.Execution.Due && u.Suffix == end.Execution.Suffix && u.Followers.Contains(follower)) == true;
                 var heard = events.OfType<JobEvent.ParentEnded>().Count(e => e.Job == follower && e.Parent == end.Execution && !e.Again);

@@ -4,7 +4,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// No more attempts of the pool run at once than its limit allows.
+// Guarantee: the running attempts of the pool never exceed its concurrency limit.
 internal sealed partial class Promises
 {
     private void CheckLimit(ArmedAttempt attempt, DateTimeOffset now)
@@ -14,8 +14,7 @@ internal sealed partial class Promises
         Require(others.Count < SimulatedScheduler.Slots, $"{attempt.Id} started at {now:O} beside {string.Join(" and ", others)}, and {SimulatedScheduler.Slots} may run at once:\n{Story(attempt.Id.Execution)}");
     }
 
-    // Since its execution was planned: what began before its job had a limit goes on without one, retries included. One that is to run on more
-    // nodes than there are slots takes all of them, and so may run all the same.
+    // The limit applies only if the job has been in the pool since the execution was planned; earlier executions and their retries stay unlimited. Multi-node jobs are exempt, because one that needs more slots than exist takes all of them and still runs.
     private bool IsInPool(ArmedAttempt attempt)
     {
         var events = Events().Where(e => e.Job == attempt.Id.Execution.Job).ToList();

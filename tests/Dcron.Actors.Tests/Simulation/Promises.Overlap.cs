@@ -5,17 +5,14 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// Two attempts of a job that forbids overlap never run at once, and what was killed is not tried again.
+// Guarantee: a job that forbids overlap never runs two executions at once, and a killed execution is not retried.
 internal sealed partial class Promises
 {
     private readonly Dictionary<AttemptId, ArmedAttempt> running = [];
 
     public void Stopped(AttemptId id) => running.Remove(id);
 
-    /// <summary>
-    /// Whether what waits in a queue has a reason to: something of its job has ended since, at the latest after three attempts and the waits
-    /// between them, or something under the same limit that was due before it.
-    /// </summary>
+    /// <summary>Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an earlier one under the same limit has ended. An execution takes at most three attempts plus their retry delays.</summary>
     public bool IsServed(OpenAttempt waiting, DateTimeOffset since) =>
         Events().Any(e => e is JobEvent.ExecutionEnded x && x.At > since && (x.Job == waiting.Id.Execution.Job || (x.Execution.Due <= waiting.StartAt && AreInPool(x.Job, waiting.Id.Execution.Job))));
 
@@ -34,12 +31,12 @@ internal sealed partial class Promises
         running[id] = attempt;
     }
 
-    // What was given up as lost may still run on a node that nobody reaches: nothing but its own end could tell.
+    // Includes lost attempts, which may still run on an unreachable node without the scheduler being able to know.
     private bool HasFinished(AttemptId id) => Events().Any(e => e is JobEvent.AttemptFinished x && x.Attempt == id);
 
     private bool IsForced(ExecutionId id) => Events().Any(e => e is JobEvent.ExecutionPlanned { Forced: true } x && x.Execution == id);
 
-    // An edit that allows overlap allows it also beside what is still to be revoked.
+    // An edit that allows overlap also allows it with attempts that have not been revoked yet.
     private bool Forbids(ArmedAttempt attempt)
     {
         var puts = Events().OfType<JobEvent.Put>().Where(e => e.Job == attempt.Id.Execution.Job).ToList();

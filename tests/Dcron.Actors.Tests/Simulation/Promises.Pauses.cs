@@ -11,7 +11,7 @@ internal sealed partial class Promises
 
     public void PausesAsked(PauseRules asked) => (rules, rulesFollowed) = (asked, false);
 
-    // Once that is answered without a node left out, nothing of a schedule starts for the jobs that the rules hold.
+    // Once all nodes have confirmed the update, no scheduled attempt of a paused job may start.
     public void PausesAnswered(PausesFollowed answer) => rulesFollowed |= answer.Version == rules.Version && answer.Unreached.Count == 0;
 
     private void CheckPauses(ArmedAttempt attempt, DateTimeOffset now) =>

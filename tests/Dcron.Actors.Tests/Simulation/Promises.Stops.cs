@@ -4,29 +4,29 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// A node that is stopped costs a job no more than one that crashes.
+// Guarantee: a graceful shutdown affects a job no worse than a crash does.
 internal sealed partial class Promises
 {
-    // From when the scheduler has heard of it.
+    // From is null until the scheduler has learned of the shutdown.
     private readonly List<(Incarnation On, DateTimeOffset? From, DateTimeOffset Until)> stops = [];
 
-    /// <summary>A node that works is told to stop, and will have ended by then.</summary>
+    /// <summary>Records that a working node begins a graceful shutdown, which ends by the given time.</summary>
     public void Stops(Incarnation on, DateTimeOffset until) => stops.Add((on, null, until));
 
-    /// <summary>The scheduler has taken all that it was told.</summary>
+    /// <summary>Records that the scheduler has processed its inbox, and so knows of all shutdowns.</summary>
     public void Heard(DateTimeOffset now)
     {
         for (var i = 0; i < stops.Count; i++) stops[i] = stops[i] with { From = stops[i].From ?? now };
     }
 
-    /// <summary>It has ended, or is thrown out.</summary>
+    /// <summary>Records that a node has stopped or was downed.</summary>
     public void Left(Incarnation on, DateTimeOffset now)
     {
         for (var i = 0; i < stops.Count; i++)
             if (stops[i].On == on && now < stops[i].Until) stops[i] = stops[i] with { Until = now };
     }
 
-    /// <summary>The next scheduler may not hear of what stops now.</summary>
+    /// <summary>Drops the shutdowns in progress, because the next scheduler may not learn of them.</summary>
     public void SchedulerDied(DateTimeOffset now) => stops.RemoveAll(s => s.Until > now);
 
     private void CheckStops()

@@ -9,7 +9,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>What has been promised and what has happened, seen from outside: broken promises throw.</summary>
+/// <summary>Checks the scheduler's guarantees against the observed commands, replies and starts, and throws on a violation.</summary>
 internal sealed partial class Promises(List<PartitionEvents> journal)
 {
     private readonly Dictionary<AttemptId, string> starts = [];
@@ -31,7 +31,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
     {
         if (command is JobCommand.Pause) pausesAsked.Add(command);
         if (command is not (JobCommand.Resume or JobCommand.Delete)) return;
-        // A pause that is answered after this was asked promises nothing any more.
+        // A pause that is confirmed after a later resume or delete was sent guarantees nothing.
         paused.Remove(command.Job);
         pausesAsked.RemoveWhere(p => p.Job == command.Job);
     }
@@ -84,7 +84,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
 
     private static bool IsByHand(ArmedAttempt attempt) => attempt.Trigger == Trigger.Manual || attempt.Request?.InPlaceOf is not null;
 
-    /// <summary>Each due time up to the cursor has an execution that ended or is open, or a skip, and only one of them.</summary>
+    /// <summary>Checks that each due time up to the cursor has exactly one record: an ended execution, an open execution or a skip.</summary>
     public void CheckAccounts(JobTable jobs)
     {
         CheckKills();
@@ -99,7 +99,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
         var open = last?.Open.Where(o => o.IsScheduled).Select(o => o.Due).ToHashSet() ?? [];
         foreach (var (definition, created, after, through) in Reigns(events, name, last))
         {
-            // What had ended before the job was made anew is the old job's, though its due time lay ahead. Where that was still known, the new one left it alone.
+            // An execution that ended before the job was recreated belongs to the old job, even if its due time was still ahead. The new job does not repeat that due time if it knows of it.
             var ended = Ended(events.Skip(created));
             var before = Ended(events.Take(created));
             var skips = events.OfType<JobEvent.DueTimesSkipped>().ToList();
@@ -134,7 +134,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
     private static HashSet<DateTimeOffset> Ended(IEnumerable<JobEvent> events) =>
         events.OfType<JobEvent.ExecutionEnded>().Where(e => e.Execution.Suffix == "").Select(e => e.Execution.Due).ToHashSet();
 
-    // Which definition's due times count, from when and until when; and which event created the job.
+    // The period in which each definition's due times apply, with the index of the event that created the job.
     private static List<(JobDefinition Definition, int Created, DateTimeOffset After, DateTimeOffset Through)> Reigns(List<JobEvent> events, JobId name, JobState? last)
     {
         var reigns = new List<(JobDefinition, int, DateTimeOffset, DateTimeOffset)>();
@@ -164,13 +164,13 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
         return reigns;
     }
 
-    // The answer to an edit may wait until the job has been deleted and made anew: of the new one it says nothing.
+    // The reply to an edit may arrive after the job was deleted and recreated, and then does not apply to the new job.
     private bool IsOvertaken(JobId job, long revision) =>
         Events().ToList().FindLastIndex(e => e is JobEvent.Deleted && e.Job == job) > LastPut(job, revision);
 
     private int LastPut(JobId job, long revision) => Events().ToList().FindLastIndex(e => e is JobEvent.Put x && x.Job == job && x.Revision == revision);
 
-    // After a deletion only what was put later may start; a second life begins again with revision one when the first is forgotten.
+    // After a deletion, only later revisions may start. A recreated job restarts at revision 1 if its predecessor is no longer known.
     private long LeastRevision(JobId job)
     {
         var least = IsSucceeded(job) ? 0 : leastRevision.GetValueOrDefault(job);
@@ -179,7 +179,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
         return Math.Max(least, puts.Count == 0 ? long.MaxValue : puts.Min());
     }
 
-    // The answer to a deletion may be lost. Once the job has been made anew, its revisions count from one again.
+    // Reads the journal because the reply to a deletion may be lost. A recreated job restarts at revision 1.
     private bool IsSucceeded(JobId job)
     {
         if (!promisedAt.TryGetValue(job, out var at)) return false;
@@ -188,7 +188,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
         return deleted >= 0 && since.FindIndex(deleted, e => e is JobEvent.Put) > deleted;
     }
 
-    // The first revision whose launches are the same as those of this one.
+    // The earliest revision that launches the same work as the given one.
     private long LaunchesSince(JobId job, long revision)
     {
         var since = revision;
@@ -210,7 +210,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
         return found;
     }
 
-    // That which it was planned with, and all later ones.
+    // The definition that the execution was planned with, and all later ones.
     private IEnumerable<JobDefinition> DefinitionsSince(ExecutionId id)
     {
         JobDefinition? current = null;

@@ -11,11 +11,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// The promises of the scheduler under everything that may happen to it: scenarios are generated, run through the real rules, partition
-/// and ledger, and shrunk to the shortest one that breaks a promise.
-/// </summary>
-// It takes all processors for as long as it lasts: beside it, specs that wait for actors would wait in vain.
+/// <summary>Tests the scheduler's guarantees under faults. Generated scenarios run through the real rules, partition and ledger, and a failing one is shrunk to the shortest violation.</summary>
+// Runs alone, because it uses all processors and would make actor specs time out.
 [Collection(nameof(SchedulingSpec))]
 [CollectionDefinition(nameof(SchedulingSpec), DisableParallelization = true)]
 public sealed class SchedulingSpec
@@ -27,7 +24,7 @@ public sealed class SchedulingSpec
         .Select(Gen.Int[0, 2500], Gen.Int[0, 58], Gen.Int[0, 6], Gen.Int[0, 47], (wait, what, deliveries, which) => new Step(wait, what, deliveries, which))
         .Array[10, 50];
 
-    // Below and above the doubt grace. The third node starts without adopt.
+    // One grace above the doubt grace and one below. The third node starts without adoption.
     private static readonly TimeSpan[] ReturnGraces = [TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(5), TimeSpan.Zero];
 
     private static readonly TimeSpan[] ClockErrors = [.. new[] { 0, 400, -400, 900, -900 }.Select(ms => TimeSpan.FromMilliseconds(ms))];
@@ -37,7 +34,7 @@ public sealed class SchedulingSpec
 
     private static readonly DependencyGraph Follows = GraphOf((JobId.Of("c"), AfterC), (JobId.Of("d"), AfterD));
 
-    /// <summary>The same thousand scenarios each time, so that a failure is one of the change at hand.</summary>
+    /// <summary>Uses fixed seeds, so that a failure is caused by the change under test.</summary>
     [Fact]
     public void Keeps_its_promises_in_a_thousand_scenarios()
     {
@@ -46,11 +43,10 @@ public sealed class SchedulingSpec
         Assert.True(found.Count(one => one) >= TestDepth.Share(600), $"Too few cases: {found.Count(one => one)} dropped starts were found.");
     }
 
-    /// <summary>The same with jobs that run after others.</summary>
     [Fact]
     public void Keeps_its_promises_to_followers() => RunMany(Scenarios, 40, scenario => Run(scenario, followers: true));
 
-    /// <summary>The same with commands that outlive their node's process.</summary>
+    /// <summary>Commands outlive their node's process.</summary>
     [Fact]
     public void Keeps_its_promises_where_nodes_adopt()
     {
@@ -64,7 +60,7 @@ public sealed class SchedulingSpec
             $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
     }
 
-    /// <summary>The same with jobs whose nodes start one after another.</summary>
+    /// <summary>The nodes of a job start at different times.</summary>
     [Fact]
     public void Keeps_its_promises_with_jitter_per_node() =>
         RunMany(Scenarios, 60, scenario => Run(scenario, followers: false, (name, variant) => Definition(name, variant) with
@@ -74,7 +70,7 @@ public sealed class SchedulingSpec
             JitterPerNode = variant % 7 != 3,
         }));
 
-    /// <summary>The same with cooldowns that edits add, change and remove.</summary>
+    /// <summary>Edits add, change and remove the cooldowns.</summary>
     [Fact]
     public void Keeps_its_promises_with_cooldowns()
     {
@@ -90,7 +86,7 @@ public sealed class SchedulingSpec
             : Definition(name, variant) with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromSeconds(2 + variant % 5) };
     }
 
-    /// <summary>The same with failure limits that edits add, change and remove.</summary>
+    /// <summary>Edits add, change and remove the failure limits.</summary>
     [Fact]
     public void Keeps_its_promises_with_pause_after_failures()
     {
@@ -117,7 +113,7 @@ public sealed class SchedulingSpec
             }
         });
 
-    /// <summary>New scenarios each time, for as long as CsCheck_Time says in seconds; what it finds is shrunk. Run by <c>build.sh explore</c>.</summary>
+    /// <summary>Runs new scenarios for CsCheck_Time seconds and shrinks any failure. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens()
     {

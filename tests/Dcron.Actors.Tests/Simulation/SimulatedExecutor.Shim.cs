@@ -3,17 +3,17 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// The shim. The node's latest process stands for it, dead or alive: its ledger keeps the commands and their results until a successor takes them.
+// Simulates the shim with the node's latest process, dead or alive, whose ledger keeps the commands and their results until a successor adopts them.
 internal sealed partial class SimulatedExecutor
 {
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(1);
 
-    // Each command has the grace of the process that started it.
+    // Each command keeps the return grace of the process that started it.
     private readonly Dictionary<AttemptId, TimeSpan> graces = [];
     private readonly Dictionary<AttemptId, DateTimeOffset> fences = [];
     private bool isRemoved;
 
-    /// <summary>Zero: it does not adopt, and its commands die with it.</summary>
+    /// <summary>Zero if the node does not support adoption, so that its commands die with its process.</summary>
     public TimeSpan ReturnGrace { get; }
 
     public bool HasMachine { get; private set; } = true;
@@ -25,25 +25,25 @@ internal sealed partial class SimulatedExecutor
         if (!Alive) return;
         Alive = false;
         if (ReturnGrace == TimeSpan.Zero) KillCommands();
-        // A successor that was never confirmed has not moved the fence.
+        // An unconfirmed successor has not moved the fence deadline, so keep any existing one.
         else foreach (var id in Supervised) fences.TryAdd(id, now + graces[id] - FenceMargin);
     }
 
-    /// <summary>The commands, their results and the start ledger are gone.</summary>
+    /// <summary>Simulates the loss of the machine, with its commands, their results and the start ledger.</summary>
     public void LoseMachine()
     {
         (Alive, HasMachine) = (false, false);
         KillCommands();
     }
 
-    /// <summary>The cluster gives it up while its commands may run, so that no fence protects them.</summary>
+    /// <summary>Marks the node as removed while its commands may still run, so that no fence protects them.</summary>
     public void GiveUp()
     {
         isRemoved = true;
         foreach (var id in Supervised) promises.MayOverlap(id);
     }
 
-    /// <summary>What the shim does without a node.</summary>
+    /// <summary>Fences and finishes commands, as the shim does while no node process is running.</summary>
     public void Supervise(DateTimeOffset now)
     {
         if (ReturnGrace == TimeSpan.Zero) return;
@@ -78,7 +78,7 @@ internal sealed partial class SimulatedExecutor
         graces.Clear();
     }
 
-    /// <param name="remembers">The start ledger is still there, so this process answers for the one before.</param>
+    /// <param name="remembers">Whether the start ledger survived, which makes this process the successor of the previous one.</param>
     private void TakeOver(SimulatedExecutor before, bool remembers, DateTimeOffset now)
     {
         if (ReturnGrace == TimeSpan.Zero) before.KillCommands();
@@ -98,7 +98,7 @@ internal sealed partial class SimulatedExecutor
         if (before.told.TryGetValue(id, out var why)) told[id] = why;
         if (before.ends.Remove(id, out var end)) ends[id] = end;
         if (ends.ContainsKey(id)) promises.Adopted(id);
-        // Its first batch lifts the fence, and it may die before the order to cut the command off arrives.
+        // The first order batch lifts the fence, and the process may die before the order to cut off the command arrives.
         if (!remembers) promises.MayOverlap(id);
     }
 }

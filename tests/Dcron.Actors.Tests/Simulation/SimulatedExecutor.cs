@@ -6,7 +6,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>An executor process: the real ledger, with the order numbering, the refusal of old terms and the warrant of the actor around it.</summary>
+/// <summary>An executor process: the real ledger, plus the actor's order numbering, term fencing and execution lease.</summary>
 internal sealed partial class SimulatedExecutor
 {
     private readonly NodeInfo node;
@@ -21,8 +21,8 @@ internal sealed partial class SimulatedExecutor
     private SimulatedLink? scheduler;
     private long lastOrders;
 
-    /// <param name="before">The node's last process on the same machine.</param>
-    /// <param name="remembers">Its start ledger is still there.</param>
+    /// <param name="before">The node's previous process on the same machine.</param>
+    /// <param name="remembers">Whether the start ledger of that process survived.</param>
     public SimulatedExecutor(NodeInfo node, TimeSpan clockError, TimeSpan returnGrace, World world, SimulatedExecutor? before, bool remembers)
     {
         (this.node, ClockError, ReturnGrace, this.world, promises) = (node, clockError, returnGrace, world, world.Promises);
@@ -32,20 +32,20 @@ internal sealed partial class SimulatedExecutor
 
     public NodeInfo Node => node;
 
-    /// <summary>How far its clock is ahead.</summary>
+    /// <summary>How far the node's clock is ahead of true time.</summary>
     public TimeSpan ClockError { get; }
 
     public bool Alive { get; private set; } = true;
 
-    /// <summary>It starts nothing more.</summary>
+    /// <summary>Whether the executor is shutting down and starts no more attempts.</summary>
     public bool Stopping { get; private set; }
 
-    /// <summary>As real time goes; null: confirmed all the time.</summary>
+    /// <summary>When the execution lease expires, in true time. Null while it is continuously renewed.</summary>
     public DateTimeOffset? WarrantEnds { get; set; }
 
     public void Stop() => Stopping = true;
 
-    /// <summary>It cannot wait any longer for what still runs.</summary>
+    /// <summary>Ends the running attempts as lost, because the shutdown cannot wait for them any longer.</summary>
     public void CutOff(DateTimeOffset now)
     {
         foreach (var id in ends.Keys.ToList()) EndRunning(id, Outcome.Lost, Core.Executions.CutOff.Reason(node.Name), now);
@@ -62,13 +62,13 @@ internal sealed partial class SimulatedExecutor
         }
     }
 
-    /// <summary>Starts and ends what its own clock says is to start and end.</summary>
+    /// <summary>Starts and finishes the attempts that are due by the executor's own clock.</summary>
     public void Work(DateTimeOffset now)
     {
         if (!Alive) return;
         foreach (var (id, end) in ends.Where(e => e.Value <= now).ToList()) EndRun(id, end);
         if (Stopping || (WarrantEnds is { } until && now >= until)) return;
-        // A decision may follow from what an earlier one ended.
+        // Loop, because ending one attempt can trigger another overlap decision.
         while (ledger.NextDecision is { } at && at <= now + ClockError)
             foreach (var overlapped in ledger.Decide(now + ClockError)) End(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason, now);
         while (ledger.TakeNext(now + ClockError)?.Attempt is { } attempt)
@@ -102,7 +102,7 @@ internal sealed partial class SimulatedExecutor
         }
     }
 
-    // What is told to stop takes its time.
+    // A running command takes up to 300 ms to stop.
     private void EndRunning(AttemptId id, Outcome outcome, string reason, DateTimeOffset now)
     {
         if (told.TryAdd(id, (outcome, reason))) ends[id] = Instants.Earlier(ends[id], now + TimeSpan.FromMilliseconds(300));

@@ -4,7 +4,7 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>The line between one scheduler and one executor: both directions keep their order, and lose all that is on the way when the line breaks.</summary>
+/// <summary>The connection between a scheduler and an executor. Both directions are ordered, and a break loses all messages in flight.</summary>
 internal sealed class SimulatedLink
 {
     private readonly long term;
@@ -30,7 +30,7 @@ internal sealed class SimulatedLink
 
     public bool Reachable { get; private set; } = true;
 
-    /// <summary>The scheduler knows what the executor holds.</summary>
+    /// <summary>Whether the scheduler has received the executor's ledger in this session.</summary>
     public bool IsUp { get; private set; }
 
     public void SetReachable(bool reachable)
@@ -48,7 +48,7 @@ internal sealed class SimulatedLink
         SayHello();
     }
 
-    /// <summary>Reports may be lost without the line being seen to break.</summary>
+    /// <summary>Drops the reports in flight without breaking the connection.</summary>
     public void LoseReports()
     {
         var kept = ToScheduler.Where(m => m is not ReportBatch).ToList();

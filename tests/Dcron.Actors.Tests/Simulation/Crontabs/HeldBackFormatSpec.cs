@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>An earlier release would take a watched line for an ordinary job, so the store must refuse that release before it gets one.</summary>
+/// <summary>An earlier release would treat a watched line as an ordinary job, so the storage format must be upgraded before a line is stored.</summary>
 public sealed class HeldBackFormatSpec : IFormatMark
 {
     private StoreFormat format = StoreFormat.V2;

@@ -8,7 +8,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>One of a machine's two executors, with its link: the real ledger, and commands that outlive their process.</summary>
+/// <summary>One of a machine's two executors, with its link. It uses the real ledger, and its commands survive a process restart.</summary>
 internal sealed class LineExecutor
 {
     private readonly Machine machine;
@@ -17,7 +17,7 @@ internal sealed class LineExecutor
     private readonly ImmutableArray<Incarnation> predecessors = [];
     private Action<object>? partition;
 
-    /// <param name="before">Null after a boot.</param>
+    /// <param name="before">The executor of the previous process, or null after a boot.</param>
     public LineExecutor(Machine machine, long incarnation, LineExecutor? before)
     {
         (this.machine, Node) = (machine, new NodeInfo(machine.Name, new Incarnation(incarnation), ImmutableSortedDictionary<string, string>.Empty));
@@ -48,7 +48,7 @@ internal sealed class LineExecutor
 
     public void Disconnect() => partition = null;
 
-    /// <summary>It has a lease while it is connected.</summary>
+    /// <summary>Finishes and starts attempts. The executor holds an execution lease whenever it is connected.</summary>
     public void Work()
     {
         var now = machine.Clock;

@@ -12,7 +12,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>A machine that watches a crontab: the real planner and exchange over a disk in memory.</summary>
+/// <summary>A machine that watches a crontab, with the real local planner and sync protocol and an in-memory disk.</summary>
 internal sealed class Machine(string name, CrontabWorld world)
 {
     /// <summary>Small, so that a backlog needs several reports.</summary>
@@ -49,19 +49,19 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool IsDiskFull { get; set; }
 
-    /// <summary>Why the crontab is refused; null: it is not. It takes effect with the next <see cref="Write"/>.</summary>
+    /// <summary>The reason why the crontab is rejected, or null if it is valid. Takes effect with the next <see cref="Write"/>.</summary>
     public string? CrontabError { get; set; }
 
-    /// <summary>What every command does instead; null: what its line says.</summary>
+    /// <summary>A command that replaces the command of every line, or null for no override.</summary>
     public string? EveryCommand { get; set; }
 
-    /// <summary>The jobs whose next start order is lost without a trace.</summary>
+    /// <summary>Jobs whose next arm order is silently dropped.</summary>
     public HashSet<JobId> DropsNextStart { get; } = [];
 
-    /// <summary>The results of plain lines never reach the outbox.</summary>
+    /// <summary>Whether results of per-node lines are dropped before they reach the outbox.</summary>
     public bool LosesResults { get; set; }
 
-    /// <summary>Until the next start, as are the other frozen parts.</summary>
+    /// <summary>Cleared by the next start, like <see cref="AreExecutorsFrozen"/>.</summary>
     public bool IsPlannerFrozen { get; set; }
 
     public bool AreExecutorsFrozen { get; set; }
