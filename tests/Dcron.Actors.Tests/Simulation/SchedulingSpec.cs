@@ -36,7 +36,7 @@ public sealed class SchedulingSpec
 
     /// <summary>Uses fixed seeds, so that a failure is caused by the change under test.</summary>
     [Fact]
-    public void Keeps_its_promises_in_a_thousand_scenarios()
+    public void Keeps_the_guarantees_in_a_thousand_scenarios()
     {
         var found = new ConcurrentBag<bool>();
         RunMany(Scenarios, 1000, scenario => found.Add(Run(scenario, followers: false).FoundDroppedStart));
@@ -44,11 +44,11 @@ public sealed class SchedulingSpec
     }
 
     [Fact]
-    public void Keeps_its_promises_to_followers() => RunMany(Scenarios, 40, scenario => Run(scenario, followers: true));
+    public void Keeps_the_guarantees_with_dependent_jobs() => RunMany(Scenarios, 40, scenario => Run(scenario, followers: true));
 
     /// <summary>Commands outlive their node's process.</summary>
     [Fact]
-    public void Keeps_its_promises_where_nodes_adopt()
+    public void Keeps_the_guarantees_with_adoption()
     {
         var reached = new ConcurrentBag<AdoptionCoverage>();
 
@@ -62,7 +62,7 @@ public sealed class SchedulingSpec
 
     /// <summary>The nodes of a job start at different times.</summary>
     [Fact]
-    public void Keeps_its_promises_with_jitter_per_node() =>
+    public void Keeps_the_guarantees_with_jitter_per_node() =>
         RunMany(Scenarios, 60, scenario => Run(scenario, followers: false, (name, variant) => Definition(name, variant) with
         {
             Target = Target.AnyOneNode with { Nodes = (variant % 3) switch { 0 => null, 1 => 2, _ => 1 } },
@@ -72,7 +72,7 @@ public sealed class SchedulingSpec
 
     /// <summary>Edits add, change and remove the cooldowns.</summary>
     [Fact]
-    public void Keeps_its_promises_with_cooldowns()
+    public void Keeps_the_guarantees_with_cooldowns()
     {
         var reached = new ConcurrentBag<(int Runs, int Skips)>();
 
@@ -88,7 +88,7 @@ public sealed class SchedulingSpec
 
     /// <summary>Edits add, change and remove the failure limits.</summary>
     [Fact]
-    public void Keeps_its_promises_with_pause_after_failures()
+    public void Keeps_the_guarantees_with_pause_after_failures()
     {
         var pauses = new ConcurrentBag<int>();
         RunMany(Scenarios, 200, scenario => pauses.Add(Run(scenario, followers: scenario.Length % 10 == 0, Guarded).CheckFailureGuard()));

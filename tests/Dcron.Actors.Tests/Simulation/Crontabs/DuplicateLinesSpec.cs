@@ -15,7 +15,7 @@ public sealed class DuplicateLinesSpec : IDisposable
     [Theory]
     [InlineData("s", 1, "which runs instead of this line")]
     [InlineData("a", 2, "and both run when the whole cluster starts")]
-    public void A_reboot_line_yields_to_its_import_only_on_the_schedulers_node_without_others(string node, int starts, string effect)
+    public void A_reboot_line_yields_to_its_imported_job_only_on_a_lone_scheduler_node(string node, int starts, string effect)
     {
         var vpn = new Line("vpn", "@reboot");
         var machine = world.Add(node, vpn);
@@ -35,7 +35,7 @@ public sealed class DuplicateLinesSpec : IDisposable
     [InlineData("a:/etc/cron.d/app", 2, true)]
     [InlineData(null, 1, true)]
     [InlineData(null, 2, false)]
-    public void A_line_yields_to_its_import_only_on_the_machine_that_it_came_from(string? source, int machines, bool yields)
+    public void A_line_yields_to_its_imported_job_only_on_the_source_machine(string? source, int machines, bool yields)
     {
         var imported = Tick.On("a").Job with { Name = JobId.Of("imported"), Crontab = null };
         var a = world.Add("a", Tick);

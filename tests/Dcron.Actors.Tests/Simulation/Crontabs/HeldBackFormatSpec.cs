@@ -14,7 +14,7 @@ public sealed class HeldBackFormatSpec : IFormatMark
     Task IFormatMark.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => Task.FromResult(this.format = format);
 
     [Fact]
-    public async Task Plain_lines_run_without_being_stored_until_the_format_is_raised_and_their_history_follows()
+    public async Task Per_node_lines_run_before_the_storage_upgrade_and_are_recorded_after_it()
     {
         var (plain, once) = (new Line("plain", "*/10 * * * * *"), new Line("once", "*/10 * * * * *") { IsOnce = true });
         HashSet<string> roles = ["scheduler", "name:old"];

@@ -50,7 +50,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void An_attempt_whose_line_changed_while_it_was_armed_moves_even_if_the_scheduler_dies()
+    public void An_armed_attempt_whose_line_changed_moves_despite_a_failover()
     {
         var armed = world.Machines.Single(machine => machine.Name == world.Job(Id)!.Open[0].Attempts[0].Id.Node);
         world.Run(4.75);
@@ -66,7 +66,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void The_minority_takes_over_when_the_majority_is_down()
+    public void The_minority_version_becomes_active_when_the_majority_is_down()
     {
         world.Machines[0].Write(New);
         world.Run(10);
@@ -95,7 +95,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void The_nodes_with_an_inactive_version_say_so_until_the_deploy_is_complete()
+    public void Nodes_report_an_inactive_version_until_the_deploy_is_complete()
     {
         foreach (var (machine, outvoted) in world.Machines.Zip(["a", "c", ""]))
         {
@@ -107,7 +107,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_node_in_another_zone_is_advised_to_set_one()
+    public void A_node_in_a_different_time_zone_is_advised_to_set_CRON_TZ()
     {
         world.Machines[0].Write(Old with { Zone = "Europe/Berlin" });
         world.Run(2);
@@ -116,7 +116,7 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_node_can_declare_only_its_own_lines_and_only_the_fields_of_a_line()
+    public void A_node_can_declare_only_its_own_lines_and_only_crontab_fields()
     {
         var (once, plain) = (Old.On("a").Declared, (Old with { IsOnce = false }).On("b").Declared);
 

@@ -18,7 +18,7 @@ public sealed class PlainLinesSpec : IDisposable
     public void Dispose() => world.Dispose();
 
     [Fact]
-    public void Lines_run_after_an_offline_boot_and_their_history_follows()
+    public void Lines_run_after_an_offline_boot_and_upload_their_history_on_reconnect()
     {
         var vpn = new Line("vpn", "@reboot");
         var a = world.Add("a", isOnline: false, Tick, vpn);
@@ -38,7 +38,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void Nothing_repeats_after_a_power_cut_that_sets_the_clock_back_even_under_another_name()
+    public void Even_a_renamed_line_repeats_nothing_when_a_reboot_sets_the_clock_back()
     {
         var (a, renamed) = (world.Add("a", Tick), Tick with { Name = "renamed" });
         world.Run(30);
@@ -58,7 +58,7 @@ public sealed class PlainLinesSpec : IDisposable
     [InlineData("reboot", 10, new int[0])]
     [InlineData("cron", 10, new int[0])]
     [InlineData("no state", 10, new int[0])]
-    public void Only_a_restart_runs_what_is_less_than_a_minute_late(string outage, int seconds, int[] expected)
+    public void Only_a_process_restart_catches_up_due_times_under_a_minute_old(string outage, int seconds, int[] expected)
     {
         var a = world.Add("a", Tick);
         world.Run(5);
@@ -76,7 +76,7 @@ public sealed class PlainLinesSpec : IDisposable
     [InlineData("20,40 10 * * *", 50, new[] { 2400 })]
     [InlineData("20,40 * * * *", 50, new int[0])]
     [InlineData("20,40 10 * * *", 190, new int[0])]
-    public void A_forward_jump_of_up_to_three_hours_runs_a_line_with_fixed_times_once(string schedule, int minutes, int[] expected)
+    public void A_clock_jump_of_up_to_three_hours_runs_a_fixed_time_line_once(string schedule, int minutes, int[] expected)
     {
         world.Add("a", Tick with { Schedule = schedule });
         world.Run(2);
@@ -87,7 +87,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_pause_is_pending_during_a_partition_and_survives_an_offline_reboot_once_acknowledged()
+    public void A_pause_is_pending_while_offline_and_survives_a_reboot_once_acknowledged()
     {
         var a = world.Add("a", Tick);
         world.Run(2);
@@ -120,7 +120,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_pause_of_all_jobs_waits_for_the_nodes_and_names_those_that_are_away()
+    public void A_cluster_wide_pause_waits_for_the_nodes_and_names_unreachable_ones()
     {
         world.Add("a", Tick);
         var b = world.Add("b", Tick);
@@ -136,7 +136,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_drain_stops_all_lines_but_those_for_the_boot()
+    public void A_drain_stops_all_lines_except_reboot_lines()
     {
         var a = world.Add("a", Tick, new Line("vpn", "@reboot", "vpn"));
         world.Run(2);
@@ -199,7 +199,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void Nodes_declare_again_after_a_restore_and_keep_their_pauses()
+    public void Nodes_redeclare_their_lines_after_a_restore_and_keep_their_pauses()
     {
         var paused = Tick with { Name = "paused" };
         world.Add("a", Tick, paused);
@@ -214,7 +214,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void The_jobs_of_a_node_go_to_the_trash_after_a_week_and_return_with_it()
+    public void Jobs_of_an_absent_node_are_deleted_after_a_week_and_restored_on_return()
     {
         var a = world.Add("a", Tick);
         world.Run(15);
@@ -246,7 +246,7 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void A_line_cannot_replace_an_ordinary_job_of_its_name()
+    public void A_line_cannot_replace_an_ordinary_job_with_the_same_name()
     {
         world.Ask(new JobCommand.Put((Tick with { Schedule = "@daily" }).On("a").Job with { Crontab = null }));
         var a = world.Add("a", Tick);
