@@ -44,6 +44,7 @@ internal sealed partial class Promises
         var runs = events.OfType<JobEvent.ExecutionPlanned>().Count(e => e.Execution == id);
         var skips = events.OfType<JobEvent.JoinSkipped>().Count(e => e.Job == job.Name && e.Due == id.Due && e.Suffix == id.Suffix);
         var waits = job.FollowerInbox.Find(id.Due, id.Suffix) is { Settled: false };
-        Require(runs <= 1 && runs + skips > 0 != waits, $"{id} ran {runs} times, was skipped {skips} times, waits: {waits}:\n{Story(id)}");
+        var isSettled = runs + skips > 0;
+        Require(runs <= 1 && isSettled != waits, $"{id} ran {runs} times, was skipped {skips} times, waits: {waits}:\n{Story(id)}");
     }
 }

@@ -19,7 +19,9 @@ internal sealed partial class Promises
     {
         var events = Events().Where(e => e.Job == attempt.Id.Execution.Job).ToList();
         var planned = events.FindLastIndex(e => e is JobEvent.ExecutionPlanned p && p.Execution == attempt.Id.Execution);
-        return events.Skip(events.FindLastIndex(planned, e => e is JobEvent.Put)).OfType<JobEvent.Put>().All(e => SimulatedScheduler.Pool.IsOn(e.Definition) && e.Definition.Target.Nodes == 1);
+        var lastPutBeforePlan = events.FindLastIndex(planned, e => e is JobEvent.Put);
+        var definitions = events.Skip(lastPutBeforePlan).OfType<JobEvent.Put>().Select(put => put.Definition);
+        return definitions.All(definition => SimulatedScheduler.Pool.IsOn(definition) && definition.Target.Nodes == 1);
     }
 
     private bool AreInPool(params JobId[] jobs) => jobs.All(job => SimulatedScheduler.Pool.IsOn(Events().OfType<JobEvent.Put>().Last(e => e.Job == job).Definition));

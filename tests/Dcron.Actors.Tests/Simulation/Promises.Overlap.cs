@@ -14,7 +14,12 @@ internal sealed partial class Promises
 
     /// <summary>Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an earlier one under the same limit has ended. An execution takes at most three attempts plus their retry delays.</summary>
     public bool IsServed(OpenAttempt waiting, DateTimeOffset since) =>
-        Events().Any(e => e is JobEvent.ExecutionEnded x && x.At > since && (x.Job == waiting.Id.Execution.Job || (x.Execution.Due <= waiting.StartAt && AreInPool(x.Job, waiting.Id.Execution.Job))));
+        Events().OfType<JobEvent.ExecutionEnded>().Where(end => end.At > since).Any(end =>
+        {
+            var job = waiting.Id.Execution.Job;
+            if (end.Job == job) return true;
+            return end.Execution.Due <= waiting.StartAt && AreInPool(end.Job, job);
+        });
 
     private void NoteRunning(ArmedAttempt attempt, DateTimeOffset now)
     {
