@@ -11,7 +11,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>One reign over one partition: the real partition and rounds over a journal in memory, which holds what was persisted before.</summary>
+/// <summary>One term of one partition: the real partition and its rounds, recovered from an in-memory journal.</summary>
 internal sealed class SimulatedScheduler
 {
     private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
@@ -26,7 +26,7 @@ internal sealed class SimulatedScheduler
     private PartitionRound? inFlight;
     private DateTimeOffset? repeatRevocationsAt;
 
-    /// <param name="calendars">What of the journal is about calendars; no event depends on them once it is there.</param>
+    /// <param name="calendars">The journal's calendar entries. They are replayed separately, because no journaled event depends on them.</param>
     public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, DependencyGraph follows,
         DateTimeOffset now, FormatGate? formats = null)
     {
@@ -43,7 +43,7 @@ internal sealed class SimulatedScheduler
         NoteSlots(0, Partition.Jobs.All.Select(j => Partition.Slots.Change(j.Name, j, context)).OfType<JobSlots>(), now);
     }
 
-    /// <summary>So many attempts of the jobs with that label may run at once.</summary>
+    /// <summary>The concurrency limit of the jobs with the <see cref="Pool"/> label.</summary>
     public const int Slots = 2;
 
     public static JobLabel Pool { get; } = new("pool", "narrow");
@@ -52,12 +52,12 @@ internal sealed class SimulatedScheduler
 
     public Partition Partition { get; }
 
-    /// <summary>A fault: the timer of the jobs never fires.</summary>
+    /// <summary>Injected fault: the timer for due jobs never fires.</summary>
     public bool Forgets { get; set; }
 
     public void Tell(object message) => inbox.Add(message);
 
-    /// <summary>Takes all that waits and decides; what it decided is not durable yet. False: the round before is still on its way.</summary>
+    /// <summary>Processes the inbox in a new round, without persisting it. Returns false if the previous round is not persisted yet.</summary>
     public bool Decide(DateTimeOffset now)
     {
         if (inFlight is not null) return false;
@@ -73,7 +73,7 @@ internal sealed class SimulatedScheduler
         return true;
     }
 
-    /// <summary>Writes the round in flight to the journal; with <paramref name="conclude"/> false it dies before anything follows from it.</summary>
+    /// <summary>Writes the pending round to the journal. If <paramref name="conclude"/> is false, the scheduler crashes before the round's side effects.</summary>
     public void Persist(DateTimeOffset now, bool conclude = true)
     {
         if (inFlight is not { } round) return;
@@ -84,7 +84,7 @@ internal sealed class SimulatedScheduler
         if (!conclude) return;
         round.Conclude(self);
         if (round.Slots is { } slots) NoteSlots(slots.HeardGrant, slots.Jobs, now);
-        // The way from a parent to its followers leads through the scheduler, and back into this partition, the only one.
+        // The scheduler routes dependency messages between partitions. Here they all return to the only one.
         foreach (var message in round.ToScheduler.Concat(Partition.UndeliveredEnds.Due(Partition.Jobs, now)).Concat(Partition.Inquiries.Due(Partition.Jobs, now)).Where(m => m is ParentEnds or EndsHeard or Inquiry)) Tell(message);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
     }
@@ -95,7 +95,7 @@ internal sealed class SimulatedScheduler
         if (queue.GrantNext(now) is { IsEmpty: false } grants) Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Place.Request.Attempt)]));
     }
 
-    /// <summary>The jobs in words, to be compared with those of another partition.</summary>
+    /// <summary>The state of all jobs as text, for comparison with another partition.</summary>
     public static string Describe(Partition partition) => string.Join('\n', partition.Jobs.All.OrderBy(j => j.Name).Select(Describe));
 
     private static string Describe(JobState job) =>

@@ -3,7 +3,7 @@ using Dcron.Actors.Scheduler;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// What happens to nodes whose commands outlive their process.
+// Events of nodes whose commands outlive their process.
 internal sealed partial class World
 {
     private static readonly TimeSpan RestartStopTakes = TimeSpan.FromMilliseconds(700);
@@ -14,7 +14,7 @@ internal sealed partial class World
     /// <summary>Some commands outlast a restart, and some the return grace.</summary>
     public bool HasLongCommands { get; private set; }
 
-    /// <summary>The setting for the node's next process. Zero turns adoption off.</summary>
+    /// <summary>Sets the return grace of the node's next process. Zero disables adoption.</summary>
     public void SetReturnGrace(string name, TimeSpan grace) => returnGraces[name] = grace;
 
     public void LoseMachine(int which)
@@ -30,7 +30,7 @@ internal sealed partial class World
         if (!latest[name].Alive) StartExecutor(name, remembers);
     }
 
-    /// <summary>The case that adoption is for, which single steps rarely add up to: a node dies under a command and is restarted.</summary>
+    /// <summary>Crashes a node while it runs a command, then restarts it. Random steps rarely produce this main case of adoption.</summary>
     public void CrashBusyNode(TimeSpan away, bool failsOver)
     {
         Run(TimeSpan.FromSeconds(1));
@@ -42,7 +42,7 @@ internal sealed partial class World
         RestartDead(name, remembers: true);
     }
 
-    /// <summary>A node leaves gracefully, and its commands run on.</summary>
+    /// <summary>Shuts a node down gracefully and leaves its commands running.</summary>
     public void StopForRestart(int which)
     {
         if (Pick(which) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } || executor.ReturnGrace == TimeSpan.Zero) return;
@@ -52,7 +52,7 @@ internal sealed partial class World
         scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }
 
-    /// <summary>An operator declares a dead node down, whether or not its commands still run.</summary>
+    /// <summary>An operator marks a dead node as down, whether or not its commands still run.</summary>
     public void Down(string name)
     {
         if (latest[name].Alive) return;
@@ -60,7 +60,7 @@ internal sealed partial class World
         scheduler.Tell(new DownNodes([name], ""));
     }
 
-    /// <summary>The cluster works normally for a while, and dead nodes stay away.</summary>
+    /// <summary>Runs the cluster normally for the given time, without restarting dead nodes.</summary>
     public void Run(TimeSpan time)
     {
         for (var until = Now + time; Now < until;)

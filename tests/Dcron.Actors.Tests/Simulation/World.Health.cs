@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-// Guarantee P10: no start is missed in silence, and a healthy cluster has no problem.
+// Guarantee P10: no start is missed silently, and a healthy cluster reports no problem.
 internal sealed partial class World
 {
     private static StallTimes Times => new(SimulatedScheduler.Settings.StallAfter);
@@ -14,7 +14,7 @@ internal sealed partial class World
     private ArmedAttempt? dropped;
     private DateTimeOffset expectedStart;
 
-    /// <summary>Whether this start order is the one that is lost.</summary>
+    /// <summary>Whether this arm order is the one to drop.</summary>
     public bool Drops(ArmedAttempt attempt)
     {
         if (ordersUntilDrop-- != 0) return false;
@@ -23,9 +23,9 @@ internal sealed partial class World
         return true;
     }
 
-    /// <summary>Call it when the world has settled. It takes long steps, since nothing but the one fault happens.</summary>
-    /// <param name="which">How many start orders arrive before the one that is dropped.</param>
-    /// <returns>Whether the dropped attempt had to be found, because nothing else ended it.</returns>
+    /// <summary>Drops one arm order in a settled cluster and checks that this is detected. Time advances in long steps, because no other fault occurs.</summary>
+    /// <param name="which">The number of arm orders that are delivered before the dropped one.</param>
+    /// <returns>True if the health check detected the dropped attempt, and false if it ended or was held back for another reason.</returns>
     public bool CheckHealth(int which)
     {
         var partition = scheduler.Partition;
@@ -45,7 +45,7 @@ internal sealed partial class World
             var job = partition.Jobs.Find(dropped.Id.Execution.Job);
             if (job?.Find(dropped.Id.Execution)?.Find(dropped.Id) is not { IsOver: false } || job.Pause is not null) return false;
             if (partition.Outcomes.ProblemOf(job, Now) is not null) return true;
-            // In a backlog, its turn has not come.
+            // The attempt is queued behind a backlog, so it is not expected to start yet.
             var ahead = job.Open.Where(open => open.Due < dropped.Id.Execution.Due || open.Attempts.Any(one => !one.IsOver && one.StartAt < dropped.StartAt));
             if (job.Definition.Overlap == OverlapPolicy.Queue && ahead.Any(open => open.Due < Now - Times.Late)) return false;
             until = expectedStart + TimeSpan.FromMinutes(1);

@@ -4,19 +4,19 @@ namespace Dcron.Actors.Tests.Simulation;
 
 internal sealed partial class World
 {
-    // Longer than a job waits for a node.
+    // Longer than the time that a job waits for an eligible node.
     private static readonly TimeSpan StopTakes = TimeSpan.FromSeconds(13);
     private static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> stops = [];
 
-    /// <summary>A node is told to stop, as at an upgrade: it may end what it runs, and is gone in order.</summary>
+    /// <summary>Begins a graceful shutdown, as in an upgrade. The node may finish its running attempts before it leaves.</summary>
     public void StopExecutor(int which)
     {
         if (Pick(which) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } link) return;
         executor.Stop();
         stops[executor] = Now + StopTakes;
-        // One that the scheduler has not heard of it cannot wait for.
+        // The scheduler can wait only for a node whose ledger it has received.
         if (link.IsUp && drains.Find(executor.Node.Name) is null) Promises.Stops(executor.Node.Incarnation, Now + StopTakes);
         scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }

@@ -12,7 +12,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>A cluster in one thread: schedulers that follow one another, executors that come and go, the lines between them, and real time.</summary>
+/// <summary>A single-threaded cluster simulation: successive schedulers, executors that join and leave, their links, and the true time.</summary>
 internal sealed partial class World
 {
     public static readonly TimeSpan Warrant = TimeSpan.FromSeconds(3);
@@ -37,9 +37,9 @@ internal sealed partial class World
     private long incarnations;
     private int runs;
 
-    /// <param name="clockErrors">How wrong the clocks of the executors are, in turn.</param>
-    /// <param name="follows">Who follows whom, all the time.</param>
-    /// <param name="graces">The return graces of the first nodes; none: no node adopts.</param>
+    /// <param name="clockErrors">Clock offsets, which are assigned to the executors in turn.</param>
+    /// <param name="follows">The dependency graph, which never changes.</param>
+    /// <param name="graces">Return graces of the first nodes. If there are none, no node supports adoption.</param>
     public World(TimeSpan[] clockErrors, DependencyGraph follows, params TimeSpan[] graces)
     {
         HasLongCommands = graces.Length > 0;
@@ -54,7 +54,7 @@ internal sealed partial class World
 
     public DateTimeOffset Now { get; private set; } = new(2026, 3, 2, 10, 0, 0, 300, TimeSpan.Zero);
 
-    /// <summary>Lets time pass, and some of what is on the way arrive.</summary>
+    /// <summary>Advances time and delivers up to the given number of messages per link and direction.</summary>
     public void Pass(TimeSpan time, int deliveries)
     {
         Now += time;
@@ -78,7 +78,7 @@ internal sealed partial class World
         Exchange(deliveries);
     }
 
-    /// <summary>The round is decided now and written with the next one, so that what happens between finds it on its way.</summary>
+    /// <summary>Decides a round without persisting it, so that the following steps happen while its write is in flight.</summary>
     public void Decide()
     {
         if (scheduler.Decide(Now)) Promises.Heard(Now);
@@ -98,19 +98,19 @@ internal sealed partial class World
 
     public void Run(JobId job, bool force) => Ask(new JobCommand.Run(job, $"m{++runs}") { Force = force });
 
-    /// <summary>Runs the job in place of one of the last that ended.</summary>
+    /// <summary>Reruns one of the job's recently ended executions.</summary>
     public void RunAgain(JobId job, int which)
     {
         if (scheduler.Partition.Jobs.Find(job)?.Last is { IsEmpty: false } last) Ask(new JobCommand.Run(job, $"m{++runs}") { InPlaceOf = last[which % last.Length].Execution });
     }
 
-    /// <summary>Kills one of the executions that are open.</summary>
+    /// <summary>Kills one of the job's open executions.</summary>
     public void Kill(JobId job, int which)
     {
         if (scheduler.Partition.Jobs.Find(job)?.Open is { IsEmpty: false } open) Ask(new JobCommand.Kill(open[which % open.Length].Id, "killed"));
     }
 
-    /// <param name="written">Whether the last write reaches the journal though nothing follows from it.</param>
+    /// <param name="written">Whether the pending round is persisted, without its side effects.</param>
     public void CrashScheduler(bool written)
     {
         if (written) scheduler.Persist(Now, conclude: false);
@@ -125,7 +125,7 @@ internal sealed partial class World
         TellPauses();
     }
 
-    /// <summary>Pauses all jobs or one team's; every other time it lifts the pauses.</summary>
+    /// <summary>Pauses all jobs or those of one team. Half of the selector values lift the pauses instead.</summary>
     public void ChangePauses(int which)
     {
         ImmutableArray<PauseRule> rules = (which % 4) switch
@@ -141,7 +141,7 @@ internal sealed partial class World
 
     private void TellPauses() => scheduler.Tell(new FollowPauses(pauses, new Mailbox("keeper", reply => Promises.PausesAnswered((PausesFollowed)reply))));
 
-    /// <summary>Puts a blackout in place of the one before; every third excludes nothing.</summary>
+    /// <summary>Replaces the blackout calendar. Every third variant excludes nothing.</summary>
     public void ChangeCalendars(int which)
     {
         var (start, duration) = (which % 3) switch { 0 => ("*/10 * * * * *", 4), 1 => ("*/7 * * * * *", 2), _ => ("@at 2020-01-01T00:00:00Z", 1) };
@@ -158,12 +158,12 @@ internal sealed partial class World
     {
         if (Pick(which) is not { Executor.Alive: true } link) return;
         link.Executor.Crash(Now);
-        // Some deaths are found out about, and then it is known by when; of others there is only silence.
+        // Some crashes are detected with a certain time of death. In the others, the node only stops responding.
         if (which % 2 == 0) certainlyDead[link.Executor] = Now + link.Executor.ClockError + TimeSpan.FromMilliseconds(which);
         removals.TryAdd(link.Executor, Now + RemovedAfter);
     }
 
-    /// <summary>Cuts an executor off; it goes on for as long as its warrant lasts, and is thrown out unless <see cref="Heal"/> comes first.</summary>
+    /// <summary>Disconnects an executor. It keeps working while its execution lease lasts, and is downed unless <see cref="Heal"/> is called first.</summary>
     public void CutOff(int which)
     {
         if (Pick(which) is not { Executor.Alive: true, Reachable: true } link) return;
@@ -185,7 +185,6 @@ internal sealed partial class World
         if (Pick(which) is { } link) scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
     }
 
-    /// <summary>Somebody takes a node out of work, or gives it back.</summary>
     public void DrainOrUndrain(int which)
     {
         var name = $"n{which % 3}";
@@ -193,7 +192,7 @@ internal sealed partial class World
         scheduler.Tell(drains);
     }
 
-    /// <param name="remembers">Its file of starts is still there.</param>
+    /// <param name="remembers">Whether the node's start ledger survived.</param>
     public void Restart(string name, bool remembers)
     {
         if (links.All(l => l.Executor.Node.Name != name)) StartExecutor(name, remembers);
@@ -212,7 +211,7 @@ internal sealed partial class World
         }
     }
 
-    /// <summary>Everything heals, and goes on for long enough that whatever can end has ended.</summary>
+    /// <summary>Heals all faults and runs long enough for all outstanding work to finish.</summary>
     public void Settle()
     {
         HasLongCommands = false;
@@ -241,7 +240,7 @@ internal sealed partial class World
         CheckRecovery();
     }
 
-    /// <summary>The journal alone says what the partition says.</summary>
+    /// <summary>Checks that recovery from the journal reproduces the partition's live state.</summary>
     public void CheckRecovery()
     {
         var recovered = new SimulatedScheduler(scheduler.Term, journal, calendarJournal, pauseJournal, follows, Now);
@@ -264,7 +263,7 @@ internal sealed partial class World
 
     private void StartExecutor(string name, bool remembers)
     {
-        // Two processes of one node cannot be: the earlier one is dead by now, if it was not before.
+        // A node cannot have two processes, so crash the previous one if it is still alive.
         latest.TryGetValue(name, out var before);
         before?.Crash(Now);
         var node = new NodeInfo(name, new Incarnation(++incarnations), ImmutableSortedDictionary<string, string>.Empty);
@@ -274,7 +273,7 @@ internal sealed partial class World
         links.Add(new SimulatedLink(scheduler.Term, executor, scheduler.Tell));
     }
 
-    // From the removal on nobody confirms it any more; one warrant later it is gone.
+    // A removed node's execution lease is not renewed, so it counts as gone one lease period later.
     private void Remove(SimulatedExecutor executor, DateTimeOffset at)
     {
         removals.Remove(executor);

@@ -12,7 +12,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
 {
     private readonly ConcurrentQueue<Activity> spans = [];
 
-    // Nodes of two releases must agree on them.
+    // Nodes of different releases must derive the same IDs.
     [Fact]
     public void Ids_are_those_that_sha256sum_gives()
     {

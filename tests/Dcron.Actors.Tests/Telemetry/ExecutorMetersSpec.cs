@@ -31,7 +31,7 @@ public sealed class ExecutorMetersSpec
             seen);
     }
 
-    // Executors of other specs have meters of the same name.
+    // Filters by scope, because the executors of other specs have meters with the same name.
     private static MeterListener Listen(object scope, List<string> seen)
     {
         var listener = new MeterListener();

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Watchdog;
 
-/// <summary>A watchdog that hears a scheduler played by the test, or does not.</summary>
+/// <summary>The watchdog, with the test sending or withholding the scheduler's heartbeats.</summary>
 public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "watchdog", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

@@ -11,7 +11,7 @@ using Frames = Dcron.Actors.AkkaInternals.Frames.Proto;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Damaged bytes from a peer, a store or a file are decoded, or refused with an <see cref="InvalidDataException"/>.</summary>
+/// <summary>Corrupt bytes from a peer, store or file are either decoded or rejected with an <see cref="InvalidDataException"/>.</summary>
 public sealed class DecoderFuzzSpec
 {
     private static readonly BackupPage Page = (BackupPage)Samples.All.Single(sample => sample.Name == "bkp").Value;
@@ -24,7 +24,7 @@ public sealed class DecoderFuzzSpec
     [Theory(Explicit = true), MemberData(nameof(Decoders))]
     public Task Survives_fuzzing_for_longer(string decoder) => FuzzerOf(decoder).ExploreAsync(Decoders.Count);
 
-    // Compression and checksums stop nearly every mutation, so what lies behind them is fuzzed separately.
+    // Compression and checksums reject nearly every mutation, so the inner formats are fuzzed separately.
     private static Fuzzer FuzzerOf(string decoder) => decoder switch
     {
         "frame" => Of([.. FrameCorpus()], ReadFrame),

@@ -9,10 +9,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Job definitions of every kind.</summary>
+/// <summary>Generators for job definitions of every kind.</summary>
 internal static class GenJob
 {
-    // Half of a surrogate pair is no text, and is not written as it stands.
+    // A lone surrogate is not valid text, and does not survive serialization.
     private static readonly Gen<string> Text = Gen.String.Where(text => !text.Any(char.IsSurrogate));
     private static readonly Gen<string?> MaybeText = Gen.OneOf(Text.Select(text => (string?)text), Gen.Const((string?)null));
     private static readonly Gen<TimeSpan> Duration = Gen.Long[0, 100L * 365 * 24 * 3600 * 1000].Select(millis => TimeSpan.FromMilliseconds(millis));

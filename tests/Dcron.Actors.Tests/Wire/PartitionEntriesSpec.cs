@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>What a busy partition writes says the same as its plain message, in fewer bytes.</summary>
+/// <summary>A busy partition compresses its journal entries and snapshots without loss.</summary>
 public sealed class PartitionEntriesSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -94,7 +94,7 @@ public sealed class PartitionEntriesSpec
 
     private static PartitionEvents Entry(int events) => new([.. Enumerable.Range(0, events).SelectMany(Fire).Take(events)]) { OwesEnds = true };
 
-    // Each differs from the one before in all that it can.
+    // Consecutive executions differ in as many fields as possible.
     private static JobEvent[] Fire(int i)
     {
         var (job, at, outcome) = (JobId.Of($"j{i}"), Noon.AddMilliseconds(i), i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded);

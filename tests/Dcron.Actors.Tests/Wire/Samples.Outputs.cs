@@ -13,7 +13,7 @@ internal static partial class Samples
 {
     private static ImmutableArray<OutputCopy> Copies => [new(OutputPlace.File, "/var/log/jobs", InHistory: false), new(OutputPlace.Log), new(OutputPlace.Syslog)];
 
-    /// <summary>Where output goes, and how it is deleted.</summary>
+    /// <summary>Samples of output destinations and output deletion.</summary>
     private static ImmutableArray<(string Name, object Value)> Outputs =>
     [
         ("jd.copies", Arguments with { CopyOutput = Copies, Work = new HttpWork { Url = "https://example.org", Verbose = true } }),
