@@ -14,14 +14,14 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
 
     // Nodes of different releases must derive the same IDs.
     [Fact]
-    public void Ids_are_those_that_sha256sum_gives()
+    public void Trace_and_span_IDs_match_the_output_of_sha256sum()
     {
         Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01", new ExecutionTraces("prod", 1).TraceParentOf(AttemptOf("backup")));
         Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00", new ExecutionTraces("prod", 0).TraceParentOf(AttemptOf("backup")));
     }
 
     [Fact]
-    public void A_smaller_ratio_samples_a_part_of_what_a_larger_one_does()
+    public void A_smaller_ratio_samples_a_subset_of_a_larger_one()
     {
         Assert.Empty(SampledBy(0));
         Assert.InRange(SampledBy(0.1).Count, 160, 240);
@@ -33,7 +33,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task The_next_term_ends_the_same_trace_and_tells_nothing_twice()
+    public async Task A_trace_continues_after_a_failover_without_duplicate_spans()
     {
         using var listener = Listen();
         var first = await StartAsync();
@@ -53,7 +53,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task A_steady_job_is_traced_as_any_other()
+    public async Task A_job_on_the_fast_path_is_traced_like_any_other()
     {
         using var listener = Listen();
         var partition = await StartAsync();
@@ -72,7 +72,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public void What_was_lost_has_the_span_that_its_work_was_told_of_and_what_was_taken_back_says_so()
+    public void A_lost_attempt_keeps_its_span_ID_and_a_revoked_one_gets_a_disarm_span()
     {
         using var listener = Listen();
         var (round, lost, later) = (new RoundSpans(Options.Traces!), AttemptOf("lost"), Due.AddSeconds(20));

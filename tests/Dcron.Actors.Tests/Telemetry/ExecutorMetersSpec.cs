@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Telemetry;
 public sealed class ExecutorMetersSpec
 {
     [Fact]
-    public void Measures_how_late_attempts_start_how_long_they_run_and_how_they_end()
+    public void Measures_the_lateness_duration_and_outcome_of_attempts()
     {
         using var meters = new ExecutorMeters(scope: this);
         var seen = new List<string>();

@@ -21,7 +21,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     private bool isSpokesman = true;
 
     [Fact]
-    public async Task Is_quiet_while_the_scheduler_beats()
+    public async Task Publishes_nothing_while_heartbeats_arrive()
     {
         var watchdog = await StartAsync();
         for (var i = 0; i < 20; i++)
@@ -34,7 +34,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     }
 
     [Fact]
-    public async Task Raises_one_alarm_when_more_than_two_beats_are_missing_and_finds_what_was_due()
+    public async Task Raises_one_alarm_after_three_missed_heartbeats_and_names_the_missed_due_times()
     {
         var watchdog = await StartAsync();
         var job = new ExpectedDue(JobId.Of("each-second"), Noon.AddSeconds(1), "* * * * * *", null);
@@ -50,7 +50,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     }
 
     [Fact]
-    public async Task Reminds_of_a_silence_that_lasts_and_says_when_it_is_over()
+    public async Task Logs_reminders_while_heartbeats_are_missing_and_logs_the_recovery()
     {
         var watchdog = await StartAsync();
         watchdog.Tell(Beat());
@@ -67,7 +67,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     }
 
     [Fact]
-    public async Task Is_not_lulled_by_a_scheduler_that_does_not_know_that_its_term_is_over()
+    public async Task Ignores_heartbeats_from_an_earlier_term()
     {
         var watchdog = await StartAsync();
         watchdog.Tell(Beat() with { Term = 4 });
@@ -81,7 +81,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     }
 
     [Fact]
-    public async Task Tells_once_of_a_part_that_does_not_answer()
+    public async Task Reports_an_unresponsive_partition_once()
     {
         var watchdog = await StartAsync();
         await EventFilter.Error(contains: "is partly stalled: partition 3 has not responded").ExpectOneAsync(async () =>
@@ -97,7 +97,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     }
 
     [Fact]
-    public async Task Leaves_the_telling_to_another_where_it_is_not_the_spokesman()
+    public async Task Logs_but_does_not_publish_if_another_node_is_responsible()
     {
         isSpokesman = false;
         var watchdog = await StartAsync();
@@ -109,7 +109,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     }
 
     [Fact]
-    public async Task Gives_a_cluster_that_starts_a_minute()
+    public async Task Waits_a_minute_for_the_first_heartbeat_after_startup()
     {
         var watchdog = await StartAsync();
         await PassAsync(watchdog, 60);

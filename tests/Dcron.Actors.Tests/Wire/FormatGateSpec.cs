@@ -26,7 +26,7 @@ public sealed class FormatGateSpec
     }
 
     [Fact]
-    public async Task Passing_format_2_leaves_the_rollback_to_the_second_release_possible()
+    public async Task Upgrading_to_format_2_still_allows_a_rollback_to_release_0_2_0()
     {
         var gate = GateWith("scheduler setting:formats-2=on");
 
@@ -39,7 +39,7 @@ public sealed class FormatGateSpec
     }
 
     [Fact]
-    public async Task Format_3_passes_only_after_the_store_is_marked()
+    public async Task Format_3_is_allowed_only_after_the_store_is_upgraded()
     {
         var gate = GateWith("scheduler " + Current);
         await PassAsync(gate, StoreFormat.V2);

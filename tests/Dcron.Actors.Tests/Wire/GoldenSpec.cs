@@ -10,7 +10,7 @@ public sealed class GoldenSpec
     public static TheoryData<string> Names => [.. Golden.Keys];
 
     [Theory, MemberData(nameof(Names))]
-    public void Reads_what_the_first_version_wrote(string name)
+    public void Deserializes_the_golden_bytes_of_each_sample(string name)
     {
         var (_, value) = Samples.All.Single(sample => sample.Name == name);
 
@@ -20,7 +20,7 @@ public sealed class GoldenSpec
     }
 
     [Fact]
-    public void Holds_every_sample()
+    public void The_golden_file_contains_every_sample()
     {
         var missing = Samples.All.Where(sample => !Golden.ContainsKey(sample.Name)).Select(sample => Line(sample.Name, sample.Value)).ToList();
 

@@ -16,7 +16,7 @@ public sealed class LargeListsSpec
     private static readonly DateTimeOffset At = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void A_page_of_alerts_ends_early_and_says_that_there_are_more()
+    public void An_oversized_page_of_alerts_is_truncated_and_flagged_as_incomplete()
     {
         ImmutableArray<Alert> alerts = [.. Enumerable.Range(0, AlertsShown.MaxShown).Select(i => Largest(i, AlertKind.Failed))];
         var delivery = new Delivery("d", "mail", "", At) { Alerts = [.. alerts.Select(alert => alert.Id)], Title = Text(200), Detail = Text(300) };
@@ -50,7 +50,7 @@ public sealed class LargeListsSpec
     }
 
     [Fact]
-    public void The_queue_ends_early_where_the_names_of_its_limits_are_long()
+    public void The_queue_view_is_truncated_if_limit_names_are_long()
     {
         var limits = new SlotLimits(0, [(new JobLabel("pool", new string('x', 16 * 1024)), 1)]);
         var grants = new SlotGrants(limits, partitions: 1);

@@ -22,7 +22,7 @@ public sealed class PartitionEntriesSpec
     private static readonly WireType Snapshots = WireTable.ByManifest["ps"];
 
     [Fact]
-    public void A_small_entry_has_the_bytes_that_the_first_release_reads()
+    public void A_small_entry_stays_uncompressed_for_the_first_release()
     {
         var entry = Entry(PartitionEntries.CompressFromEvents - 1);
 
@@ -30,7 +30,7 @@ public sealed class PartitionEntriesSpec
     }
 
     [Fact]
-    public void A_large_entry_is_compressed_and_comes_back_whole()
+    public void A_large_entry_is_compressed_and_round_trips()
     {
         var entry = Entry(3000);
 
@@ -41,7 +41,7 @@ public sealed class PartitionEntriesSpec
     }
 
     [Fact]
-    public void What_is_compressed_is_refused_by_the_first_release_and_when_it_is_cut()
+    public void A_compressed_entry_is_rejected_by_the_first_release_or_if_truncated()
     {
         var bytes = Entries.Write(Entry(PartitionEntries.CompressFromEvents));
 
@@ -50,7 +50,7 @@ public sealed class PartitionEntriesSpec
     }
 
     [Fact]
-    public void A_snapshot_with_much_armed_is_compressed_and_comes_back_whole()
+    public void A_snapshot_with_many_armed_attempts_is_compressed_and_round_trips()
     {
         var planned = Entry(3 * PartitionEntries.CompressFromOpen).Events.OfType<JobEvent.ExecutionPlanned>();
         var snapshot = new PartitionSnapshot([.. planned.Chunk(4).Select(Armed)], [], []) { Term = 4 };
@@ -62,7 +62,7 @@ public sealed class PartitionEntriesSpec
     }
 
     [Fact]
-    public async Task Nothing_is_compressed_until_all_scheduler_nodes_agree_and_the_store_is_marked()
+    public async Task Compresses_only_after_all_scheduler_nodes_agree_and_the_store_is_upgraded()
     {
         var entry = Entry(3 * PartitionEntries.CompressFromOpen);
         var snapshot = new PartitionSnapshot([.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(Armed)], [], []);
