@@ -85,7 +85,10 @@ internal sealed class SimulatedScheduler
         round.Conclude(self);
         if (round.Slots is { } slots) NoteSlots(slots.HeardGrant, slots.Jobs, now);
         // The scheduler routes dependency messages between partitions. Here they all return to the only one.
-        foreach (var message in round.ToScheduler.Concat(Partition.UndeliveredEnds.Due(Partition.Jobs, now)).Concat(Partition.Inquiries.Due(Partition.Jobs, now)).Where(m => m is ParentEnds or EndsHeard or Inquiry)) Tell(message);
+        var outgoing = round.ToScheduler
+            .Concat(Partition.UndeliveredEnds.Due(Partition.Jobs, now))
+            .Concat(Partition.Inquiries.Due(Partition.Jobs, now));
+        foreach (var message in outgoing.Where(m => m is ParentEnds or EndsHeard or Inquiry)) Tell(message);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
     }
 

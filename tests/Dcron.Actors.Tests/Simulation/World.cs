@@ -235,7 +235,12 @@ internal sealed partial class World
     {
         Promises.CheckAccounts(scheduler.Partition.Jobs);
         foreach (var attempt in scheduler.Partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts))
-            Promises.Require(attempt.IsOver || attempt.StartAt > Now - TimeSpan.FromSeconds(6) || Promises.IsServed(attempt, Now - TimeSpan.FromSeconds(20)), $"{attempt} is open for ever:\n{Promises.Story(attempt.Id.Execution)}\n{string.Join(", ", links.Select(l => $"{l.Executor.Node.Name}/{l.Executor.Node.Incarnation}"))}");
+        {
+            if (attempt.IsOver || attempt.StartAt > Now - TimeSpan.FromSeconds(6)) continue;
+            var isQueueMoving = Promises.IsServed(attempt, Now - TimeSpan.FromSeconds(20));
+            var nodes = links.Select(l => $"{l.Executor.Node.Name}/{l.Executor.Node.Incarnation}");
+            Promises.Require(isQueueMoving, $"{attempt} is open for ever:\n{Promises.Story(attempt.Id.Execution)}\n{string.Join(", ", nodes)}");
+        }
         Promises.CheckFollowers(scheduler.Partition.Jobs);
         CheckRecovery();
     }
