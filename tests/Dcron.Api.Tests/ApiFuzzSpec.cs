@@ -5,7 +5,7 @@ using Dcron.Api.Tests.Description;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>Malformed, huge, deeply nested, wrongly typed and hostile requests to every endpoint that the API's document lists. It runs alone, since it measures memory.</summary>
+/// <summary>Sends malformed, huge, deeply nested, wrongly typed and hostile requests to every endpoint in the OpenAPI document. Runs alone, because it measures memory.</summary>
 [Collection(nameof(ApiFuzzSpec))]
 [CollectionDefinition(nameof(ApiFuzzSpec), DisableParallelization = true)]
 public sealed class ApiFuzzSpec : ApiSpec
@@ -61,11 +61,11 @@ public sealed class ApiFuzzSpec : ApiSpec
             }
             catch (HttpRequestException e) when (e.InnerException is IOException && request.Target.Contains("%00", StringComparison.Ordinal))
             {
-                // Kestrel refuses such an address by itself, and closes while a long body is still on its way.
+                // Kestrel rejects such a URL itself, and closes the connection while a long body is still being sent.
             }
         },
         iter: count,
-        // The fake cluster is for one request at a time.
+        // The fake cluster is not thread-safe.
         threads: 1);
 
     private Gen<Request> RequestsTo(ApiOperation operation)

@@ -4,7 +4,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class ApiServerSpec
 {
-    // Tests beside this one take servers from it, and may need a few more.
+    // Parallel tests use the same server pool and may add a few servers to it.
     private const int Max = 20;
 
     [Fact]

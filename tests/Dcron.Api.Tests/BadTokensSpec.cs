@@ -13,7 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>Every way in which a token can be wrong, in every header, at both APIs.</summary>
+/// <summary>Every kind of invalid token, in every supported header, on both APIs.</summary>
 public sealed class BadTokensSpec : IAsyncLifetime
 {
     private static readonly string[] Paths = ["/api/jobs", "/v1/jobs"];

@@ -15,10 +15,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// At least one message of every type that travels, by the names used in the golden files. A sample is not changed once a golden file
-/// holds it: a new field gets a new sample.
-/// </summary>
+/// <summary>At least one sample of every serialized message type, under the name that the golden files use. Never change a sample that is in a golden file: add a new sample for a new field.</summary>
 internal static partial class Samples
 {
     private static readonly JobId Backup = JobId.Of("backup");

@@ -4,7 +4,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Any value of the model as text, to the last field: records with lists in them are equal only by reference, their shapes by content.</summary>
+/// <summary>Renders any model value as text with all its fields. Tests compare this text, because records compare their lists by reference.</summary>
 internal static class Shape
 {
     public static string Of(object? value) => value switch
@@ -18,7 +18,7 @@ internal static class Shape
         _ => $"{value.GetType().Name} {{ {string.Join(", ", Parts(value).Select(part => $"{part.Name} = {Of(part.Value)}"))} }}",
     };
 
-    /// <summary>The types of the value and of all that it holds.</summary>
+    /// <summary>The types of the value and of all nested values.</summary>
     public static IEnumerable<Type> TypesIn(object? value) => value switch
     {
         null => [],
@@ -32,7 +32,7 @@ internal static class Shape
             .Where(property => property.GetIndexParameters().Length == 0 && !Derived(property))
             .Select(property => (property.Name, property.GetValue(value)));
 
-    // A property without a place of its own (get only, computed) says nothing new; a schedule would be asked for ever.
+    // Computed properties add no information, and evaluating those of a schedule would never end.
     private static bool Derived(PropertyInfo property) =>
         !property.CanWrite && property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic) is null;
 }

@@ -8,7 +8,7 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>What Akka itself says between nodes still passes: gossip, singleton, pubsub, death watch.</summary>
+/// <summary>Strict serialization still allows Akka's own messages: gossip, singleton, pub-sub and death watch.</summary>
 public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "strict", output)
 {
     private readonly ActorSystem first = ActorSystem.Create("strict", StrictNode.Settings("cluster"));
@@ -20,7 +20,7 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
         await AskUntilAsync(proxy, first);
         await PublishAcrossAsync();
 
-        // A leave hands the singleton over, and is seen by whoever watches an actor of the leaver.
+        // Leaving hands the singleton over, and notifies the watchers of the leaving node's actors.
         var remote = await Sys.ActorSelection($"{Cluster.Get(first).SelfAddress}/user/scheduler").ResolveOne(Patience);
         Watch(remote);
         await CoordinatedShutdown.Get(first).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
@@ -70,7 +70,7 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
         return system.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(system)), "proxy");
     }
 
-    /// <summary>Tells where it lives.</summary>
+    /// <summary>Replies with the address of its node.</summary>
     private sealed class Teller : ReceiveActor
     {
         public Teller() => Receive<ShowScheduler>(_ => Sender.Tell(Shown(Cluster.Get(Context.System).SelfAddress)));

@@ -4,7 +4,7 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Settings of an actor system on a free loopback port. It joins quickly, and when its test is over it ends without taking leave.</summary>
+/// <summary>Settings for an actor system on a free loopback port, which joins quickly and terminates without leaving the cluster gracefully.</summary>
 internal static class StrictNode
 {
     public static Config Settings(string provider) => DcronSerialization.Config().WithFallback(Remoting(provider));

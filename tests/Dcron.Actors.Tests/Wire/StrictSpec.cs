@@ -10,7 +10,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>Whatever is not registered is refused, in every direction, by the settings that a node runs with.</summary>
+/// <summary>With a node's real settings, unregistered types are rejected in both directions.</summary>
 public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("remote"), "strict", output)
 {
     private Akka.Serialization.Serialization Wire => ((ExtendedActorSystem)Sys).Serialization;
@@ -42,7 +42,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     [Fact]
     public void Refuses_to_write_it_by_the_fallback_of_the_journal()
     {
-        // As the journal and snapshot plugins ask, naming their own default.
+        // The journal and snapshot plugins look up a serializer this way, passing their own default.
         var error = Assert.Throws<SerializationException>(() => Wire.FindSerializerForType(typeof(Intruder), "json").ToBinary(new Intruder("a")));
 
         Assert.Contains(nameof(Intruder), error.Message);
@@ -131,7 +131,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     }
 }
 
-/// <summary>A type nobody registered. Counts the copies that some serializer made.</summary>
+/// <summary>An unregistered type that counts the instances that a serializer creates.</summary>
 public sealed class Intruder
 {
     private static int created;
