@@ -11,7 +11,7 @@ namespace Dcron.Api.Tests;
 public sealed class AlertsApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Lists_the_latest_first_in_pages()
+    public async Task Lists_alerts_in_pages_newest_first()
     {
         var first = (await Host.GetAsync("/api/alerts?limit=1")).Json;
         var second = (await Host.GetAsync($"/api/alerts?limit=1&cursor={first.GetProperty("next")}")).Json;
@@ -28,7 +28,7 @@ public sealed class AlertsApiSpec : ApiSpec
     [InlineData("test", 1, "broken: HTTP 503")]
     [InlineData("test slak", 1, "Unknown channel 'slak'. Configured channels: webhook, broken")]
     [InlineData("test --job nothing", 1, "nothing")]
-    public async Task The_command_line_shows_and_tests(string call, int exitCode, string says)
+    public async Task The_CLI_shows_alerts_and_tests_channels(string call, int exitCode, string says)
     {
         var run = await CliRun.OfAsync(["alert", .. call.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
 
@@ -37,7 +37,7 @@ public sealed class AlertsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_no_job_of_another_to_whoever_is_limited_to_labels()
+    public async Task Hides_other_teams_jobs_from_a_caller_with_a_label_scope()
     {
         using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
         access.Enter(new Caller(CallerKind.Person, "web", Role.Viewer, [new("team", "web")]), "127.0.0.1", "ui");

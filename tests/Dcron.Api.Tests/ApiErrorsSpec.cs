@@ -16,7 +16,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     [InlineData("/api/executions/a/b")]
     [InlineData("/health/nothing")]
     [InlineData("/health/dead")]
-    public async Task Says_that_nothing_is_at_a_path(string path)
+    public async Task Returns_404_for_an_unknown_path(string path)
     {
         Assert.Contains(path, (await Host.GetAsync(path)).AssertProblem(404, "path-not-found"));
     }
@@ -28,7 +28,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     [InlineData("OPTIONS", "/api/nodes", "GET, HEAD")]
     [InlineData("DELETE", "/api/cluster", "GET, HEAD")]
     [InlineData("POST", "/health/live", "GET, HEAD")]
-    public async Task Says_which_methods_a_path_takes(string method, string path, string allowed)
+    public async Task Returns_405_with_the_allowed_methods(string method, string path, string allowed)
     {
         var answer = await Host.SendAsync(HttpMethod.Parse(method), path);
 
@@ -37,7 +37,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_that_the_scheduler_does_not_answer_and_when_to_ask_again()
+    public async Task Returns_503_with_Retry_After_if_the_scheduler_is_unavailable()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
 
@@ -48,7 +48,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Treats_a_call_that_was_cancelled_on_this_side_as_unavailable()
+    public async Task Returns_503_for_a_call_cancelled_on_the_server()
     {
         Client.Fault = new OperationCanceledException();
 
@@ -56,7 +56,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_nothing_of_a_fault_but_its_trace_id()
+    public async Task An_internal_error_reveals_only_its_trace_ID()
     {
         Client.Fault = new InvalidOperationException("secret detail");
 
@@ -69,7 +69,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Forbids_browsers_to_guess_and_caches_to_keep()
+    public async Task Responses_disable_MIME_sniffing_and_caching()
     {
         foreach (var path in new[] { "/api/jobs", "/api/nothing", "/health/live" })
         {
@@ -81,7 +81,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Goes_on_after_clients_that_leave_in_the_middle()
+    public async Task Keeps_serving_after_clients_disconnect_mid_request()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -99,7 +99,7 @@ public sealed class ApiErrorsSpec : ApiSpec
     [InlineData("Transfer-Encoding: chunked\r\n\r\nzz\r\n")]
     [InlineData("Content-Length: -5\r\n\r\n")]
     [InlineData("Content-Length: 5\r\nContent-Length: 6\r\n\r\n{}   ")]
-    public async Task Refuses_bodies_that_are_framed_wrongly(string rest)
+    public async Task Rejects_malformed_body_framing(string rest)
     {
         using var socket = new TcpClient();
         await socket.ConnectAsync("127.0.0.1", Host.Http.BaseAddress!.Port);

@@ -34,7 +34,7 @@ public sealed class ApiFuzzSpec : ApiSpec
         (name, value) => (name, new string([.. value.Where(c => c is >= ' ' and <= '~')]))).Array[0, 2];
 
     [Fact]
-    public async Task No_request_is_answered_by_a_fault_or_keeps_memory()
+    public async Task No_request_causes_an_internal_error_or_leaks_memory()
     {
         var gen = Gen.OneOf(Host.Contract.Operations.Select(RequestsTo).Append(Gen.Select(Words, Words, (a, b) => new Request("GET", $"/api/{Escaped(a)}/{Escaped(b)}", "", null, []))).ToArray());
         await SendAsync(gen, Warm);

@@ -8,7 +8,7 @@ public sealed class ApiServerSpec
     private const int Max = 20;
 
     [Fact]
-    public async Task A_hundred_tests_share_a_few_servers_and_nothing_else()
+    public async Task Tests_reuse_a_few_servers_without_sharing_state()
     {
         HashSet<Uri?> addresses = [];
         for (var i = 0; i < 100; i++)

@@ -11,7 +11,7 @@ public sealed class BackfillApiSpec : ApiSpec
     private const string Range = """{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":3}""";
 
     [Fact]
-    public async Task Begins_a_backfill_of_what_is_missing()
+    public async Task Starts_a_backfill_of_the_missing_due_times()
     {
         await PlanAsync(2);
 
@@ -25,7 +25,7 @@ public sealed class BackfillApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lists_what_would_run_and_changes_nothing()
+    public async Task A_dry_run_lists_the_due_times_and_changes_nothing()
     {
         await PlanAsync(1);
 
@@ -46,7 +46,7 @@ public sealed class BackfillApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_and_cancels_it()
+    public async Task Shows_and_cancels_a_backfill()
     {
         await PlanAsync(2);
         (await Host.GetAsync(Path)).AssertProblem(404, "backfill-not-found");
@@ -57,7 +57,7 @@ public sealed class BackfillApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_more_due_times_than_one_backfill_may_have_and_says_how_far_to_go()
+    public async Task Rejects_too_many_due_times_and_suggests_an_end_time()
     {
         await PlanAsync(Backfill.MaxDueTimes + 1);
 
@@ -68,7 +68,7 @@ public sealed class BackfillApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Says_why_there_is_nothing_to_run()
+    public async Task Explains_why_there_is_nothing_to_backfill()
     {
         await PlanAsync(0);
 
@@ -91,7 +91,7 @@ public sealed class BackfillApiSpec : ApiSpec
     [InlineData("""{"from":"2026-11-24T00:00:00Z","to":"2026-11-20T00:00:00Z"}""", "must not be after")]
     [InlineData("""{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":0}""", "from 1 to 100")]
     [InlineData("""{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","dryrun":true}""", "did you mean 'dryRun'?")]
-    public async Task Names_what_is_wrong_with_the_request(string body, string problem)
+    public async Task Names_the_invalid_field_of_a_request(string body, string problem)
     {
         await PlanAsync(1);
 
@@ -99,7 +99,7 @@ public sealed class BackfillApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Knows_no_backfill_of_a_job_that_is_not_there()
+    public async Task Returns_404_for_an_unknown_job()
     {
         (await Host.GetAsync(Path)).AssertProblem(404, "job-not-found");
         (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(404, "job-not-found");

@@ -45,7 +45,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("invitation", 401, "valid only for 'dcrond join'")]
     [InlineData("expired", 401, "'ci' expired at 2026-11-24T08:00:00Z; this node's time is 2026-11-25T07:00:00Z")]
     [InlineData("revoked", 401, "'ci' was revoked at 2026-11-24T07:00:00Z")]
-    public async Task Says_what_is_wrong_with_a_token(string how, int status, string said)
+    public async Task Explains_why_a_token_is_rejected(string how, int status, string said)
     {
         if (how == "expired") Keeper.Clock.Advance(TimeSpan.FromDays(1));
         if (how == "revoked") await Keeper.SendAsync(new TokenCommand.Revoke(Caller.Anybody, "ci"), default);
@@ -81,7 +81,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("Basic bm8gY29sb24=")]
     [InlineData("Basic YWRhOmZvciB0aGUgcHJveHk=")]
     [InlineData("Negotiate abc")]
-    public async Task Looks_past_an_authorization_that_is_not_for_it(string authorization)
+    public async Task Ignores_an_Authorization_header_that_holds_no_Dcron_token(string authorization)
     {
         Assert.Equal(401, (await GetAsync("/v1/jobs", ("Authorization", authorization))).Status);
         Assert.Equal(200, (await GetAsync("/v1/jobs", ("Authorization", authorization), ("X-Dkron-Token", good.Text))).Status);
@@ -92,10 +92,10 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("/api/jobs/")]
     [InlineData("/%61pi/jobs")]
     [InlineData("/v1/JOBS")]
-    public async Task Asks_however_a_path_is_spelled(string path) => Assert.Equal(401, (int)(await host.Http.GetAsync(path)).StatusCode);
+    public async Task Requires_authentication_for_any_spelling_of_a_path(string path) => Assert.Equal(401, (int)(await host.Http.GetAsync(path)).StatusCode);
 
     [Fact]
-    public async Task Limits_failed_attempts_and_locks_nobody_out()
+    public async Task Rate_limits_failed_attempts_without_locking_out_valid_tokens()
     {
         var guess = Bearer(Token.New("api", null).Text);
         for (var i = 0; i < 10; i++) (await GetAsync("/api/jobs", guess)).AssertProblem(401, "unauthenticated");
@@ -110,7 +110,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Goes_by_its_copy_for_ten_minutes_without_a_scheduler()
+    public async Task Uses_cached_tokens_for_ten_minutes_without_a_scheduler()
     {
         Keeper.IsAway = true;
         Keeper.Clock.Advance(TokenCopy.GoodFor - TimeSpan.FromSeconds(1));
@@ -122,7 +122,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Ends_an_open_page_when_its_token_expires()
+    public async Task Ends_a_web_UI_session_when_its_token_expires()
     {
         using var access = new CallerContext(host.Client.Access, Keeper.Copy, Keeper.Clock);
         access.Enter(Keeper.Copy.Book.Find(good.Id)!.Caller, "127.0.0.1", "ui");
@@ -137,14 +137,14 @@ public sealed class BadTokensSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Tells_details_of_its_health_only_to_a_caller()
+    public async Task Shows_health_details_only_to_authenticated_callers()
     {
         Assert.DoesNotContain("is the active scheduler", (await GetAsync("/health/ready")).Text);
         Assert.Contains("is the active scheduler", (await GetAsync("/health/ready", Bearer(good.Text))).Text);
     }
 
     [Fact]
-    public async Task Refuses_a_route_that_names_no_right()
+    public async Task Rejects_a_route_that_declares_no_permission()
     {
         await using var scope = host.Services.CreateAsyncScope();
         var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Request = { Headers = { Authorization = $"Bearer {good.Text}" } } };

@@ -13,7 +13,7 @@ public sealed class BrowserGuardSpec : ApiSpec
     [InlineData("10.1.2.3")]
     [InlineData("[::1]:8080")]
     [InlineData("cron.example.org:8080")]
-    public async Task Answers_to_addresses_to_localhost_and_to_the_configured_name(string host)
+    public async Task Accepts_IP_addresses_localhost_and_the_configured_host_name(string host)
     {
         Assert.Equal(200, (await GetAsync(host: host)).Status);
     }
@@ -23,7 +23,7 @@ public sealed class BrowserGuardSpec : ApiSpec
     [InlineData("attacker.example:8080")]
     [InlineData("localhost.attacker.example")]
     [InlineData("127.0.0.1.attacker.example")]
-    public async Task Refuses_names_that_may_have_been_rebound(string host)
+    public async Task Rejects_other_host_names_to_prevent_DNS_rebinding(string host)
     {
         Assert.Contains("dcron.http.public-url", (await GetAsync(host: host)).AssertProblem(403, "foreign-host"));
     }
@@ -34,7 +34,7 @@ public sealed class BrowserGuardSpec : ApiSpec
     [InlineData("http://localhost:9999")]
     [InlineData("null")]
     [InlineData("file:///home")]
-    public async Task Refuses_pages_of_other_sites(string origin)
+    public async Task Rejects_cross_origin_requests(string origin)
     {
         (await GetAsync("localhost:8080", origin)).AssertProblem(403, "cross-origin");
     }
@@ -43,13 +43,13 @@ public sealed class BrowserGuardSpec : ApiSpec
     [InlineData("localhost:8080", "http://localhost:8080")]
     [InlineData("cron.example.org", "https://cron.example.org")]
     [InlineData("[::1]:8080", "http://[::1]:8080")]
-    public async Task Answers_its_own_pages(string host, string origin)
+    public async Task Accepts_same_origin_requests(string host, string origin)
     {
         Assert.Equal(200, (await GetAsync(host, origin)).Status);
     }
 
     [Fact]
-    public async Task Lets_no_command_of_a_foreign_page_through()
+    public async Task Executes_no_command_from_a_cross_origin_request()
     {
         var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", content: null, request => request.Headers.Add("Origin", "http://attacker.example"));
 
@@ -58,7 +58,7 @@ public sealed class BrowserGuardSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Answers_to_any_name_but_still_to_no_foreign_page_when_insecurity_is_allowed()
+    public async Task Insecure_mode_accepts_any_host_name_but_still_rejects_other_origins()
     {
         await using var open = await ApiHost.StartAsync(Settings with { AllowInsecure = true });
 

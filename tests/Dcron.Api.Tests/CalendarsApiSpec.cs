@@ -37,7 +37,7 @@ public sealed class CalendarsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Passes_on_why_a_calendar_stays()
+    public async Task Returns_the_reason_why_a_calendar_cannot_be_deleted()
     {
         await PutAsync("holidays", Holidays);
         Client.CalendarReply = new CalendarReply.Refused("calendar 'holidays' is named by 1 job: a; take it out of it first");
@@ -52,10 +52,10 @@ public sealed class CalendarsApiSpec : ApiSpec
     [InlineData("""{"windows": [{"start": "x", "duration": "8h"}]}""", "windows[0].start")]
     [InlineData("""{"name": "other"}""", "name")]
     [InlineData("""{"change": "none"}""", "change")]
-    public async Task Refuses_a_document_that_is_not_one_by_field(string body, string field) => (await PutAsync("holidays", body)).AssertField(field);
+    public async Task Rejects_an_invalid_document_and_names_the_field(string body, string field) => (await PutAsync("holidays", body)).AssertField(field);
 
     [Fact]
-    public async Task Refuses_a_document_of_endless_dates()
+    public async Task Rejects_a_document_with_too_many_dates()
     {
         var dates = string.Join(',', Enumerable.Repeat("\"2026-01-01\"", 70_000));
 
@@ -63,7 +63,7 @@ public sealed class CalendarsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_a_name_that_is_none_and_a_parameter_that_it_does_not_know()
+    public async Task Rejects_an_invalid_name_and_unknown_parameters()
     {
         (await Host.GetAsync("/api/calendars/Holidays")).AssertProblem(400, "invalid-name");
         (await Host.GetAsync("/api/calendars/holidays/preview?until=x")).AssertField("until", "invalid-query");
@@ -86,7 +86,7 @@ public sealed class CalendarsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Imports_whole_day_events_and_leaves_the_rest_of_the_calendar()
+    public async Task Imports_all_day_events_and_keeps_the_rest_of_the_calendar()
     {
         await PutAsync("holidays", Holidays);
         const string file = """
@@ -127,7 +127,7 @@ public sealed class CalendarsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_to_import_what_is_no_calendar()
+    public async Task Rejects_invalid_import_requests()
     {
         Assert.Contains("BEGIN:VCALENDAR is missing", (await ImportAsync("a", "hello")).AssertField("body"));
         (await ImportAsync("a", "hello", "?years=11")).AssertField("years", "invalid-query");
@@ -139,7 +139,7 @@ public sealed class CalendarsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_the_next_due_times_of_a_job_with_its_jitter_and_marks_what_is_excluded()
+    public async Task Shows_the_next_due_times_with_jitter_and_marks_excluded_ones()
     {
         var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Wednesday] };
         await Host.PutJobAsync("a", """{"schedule": "@daily", "work": {"kind": "noop"}, "calendars": ["c"], "jitter": "5m"}""");

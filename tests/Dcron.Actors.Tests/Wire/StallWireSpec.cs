@@ -11,7 +11,7 @@ public sealed class StallWireSpec
     private static readonly DateTimeOffset At = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void No_stalls_differ_from_no_stall_detection()
+    public void An_empty_stall_list_stays_distinct_from_null()
     {
         var shown = new SchedulerShown("n1", "127.0.0.1:4053", 3, At, 8);
         var stalled = shown with { Stalls = [new Stall("n2", "a-later-cause", At, "detail", [JobId.Of("hung")])] };

@@ -14,7 +14,7 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
     private readonly ActorSystem first = ActorSystem.Create("strict", StrictNode.Settings("cluster"));
 
     [Fact]
-    public async Task Carries_a_cluster_with_a_singleton_and_pubsub_and_hands_over()
+    public async Task Clustering_pubsub_and_singleton_handover_work_with_strict_serialization()
     {
         var proxy = await JoinAsync();
         await AskUntilAsync(proxy, first);

@@ -16,11 +16,11 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     private Akka.Serialization.Serialization Wire => ((ExtendedActorSystem)Sys).Serialization;
 
     [Fact]
-    public void Binds_every_row_of_the_table() =>
+    public void Uses_the_Dcron_serializer_for_every_registered_type() =>
         Assert.All(Samples.All, sample => Assert.IsType<DcronSerializer>(Wire.FindSerializerFor(sample.Value)));
 
     [Fact]
-    public void Carries_every_sample_through_the_serialization_of_akka() =>
+    public void Round_trips_every_sample_through_Akka_serialization() =>
         Assert.All(Samples.All, sample =>
         {
             var serializer = Wire.FindSerializerFor(sample.Value);
@@ -40,7 +40,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     }
 
     [Fact]
-    public void Refuses_to_write_it_by_the_fallback_of_the_journal()
+    public void Refuses_to_write_an_unregistered_type_through_the_journal_fallback_serializer()
     {
         // The journal and snapshot plugins look up a serializer this way, passing their own default.
         var error = Assert.Throws<SerializationException>(() => Wire.FindSerializerForType(typeof(Intruder), "json").ToBinary(new Intruder("a")));
@@ -49,7 +49,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     }
 
     [Fact]
-    public void Refuses_a_manifest_that_it_does_not_know()
+    public void Rejects_an_unknown_manifest()
     {
         var error = Assert.Throws<SerializationException>(() => Wire.Deserialize([1, 2, 3], 4707, "zz"));
 
@@ -57,14 +57,14 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     }
 
     [Fact]
-    public void Refuses_a_serializer_that_it_does_not_have() =>
+    public void Rejects_an_unknown_serializer_ID() =>
         Assert.Throws<SerializationException>(() => Wire.Deserialize([1, 2, 3], 4711, "zz"));
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Creates_no_type_that_a_payload_names(int serializer)
+    public void Never_instantiates_a_type_named_in_a_payload(int serializer)
     {
         var name = typeof(Intruder).AssemblyQualifiedName!;
         var payload = Encoding.UTF8.GetBytes($$"""{"$type":"{{name}}","Name":"a"}""");
@@ -77,7 +77,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     }
 
     [Fact]
-    public void Answers_any_bytes_with_a_message_or_a_refusal_that_names_the_type() =>
+    public void Arbitrary_bytes_either_deserialize_or_fail_with_the_type_name() =>
         Gen.Select(Gen.OneOf([.. WireTable.Rows]), Gen.Byte.Array[0, 100]).Seeded().Sample((row, bytes) =>
         {
             try
@@ -91,7 +91,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
         });
 
     [Fact]
-    public async Task Goes_on_with_a_peer_that_sends_what_it_refuses()
+    public async Task Stays_connected_to_a_peer_that_sends_an_unregistered_type()
     {
         var careless = ActorSystem.Create("careless", ConfigurationFactory.ParseString(
             """akka.actor { serializers.dcron = "Dcron.Actors.Wire.DcronSerializer, Dcron.Actors", serialization-bindings { "Dcron.Actors.Protocol.TermEntered, Dcron.Actors" = dcron } }""")
@@ -112,7 +112,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     }
 
     [Fact]
-    public async Task Sends_nothing_that_is_not_registered()
+    public async Task Does_not_send_unregistered_types()
     {
         var peer = ActorSystem.Create("peer", StrictNode.Settings("remote"));
         try

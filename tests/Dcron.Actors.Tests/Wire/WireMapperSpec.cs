@@ -27,7 +27,7 @@ public sealed class WireMapperSpec
     }
 
     [Fact]
-    public void Generates_no_reader_that_takes_an_absent_field_for_zero() => Assert.All(
+    public void Generates_no_reader_that_treats_an_absent_field_as_zero() => Assert.All(
         ByGenerated[true].Where(method => method.Name != "Plain" && method.From.IsAssignableTo(typeof(IMessage))),
         method => Assert.False(
             ((IMessage)Activator.CreateInstance(method.From)!).Descriptor.ToProto().Field.Any(field => field.Proto3Optional),

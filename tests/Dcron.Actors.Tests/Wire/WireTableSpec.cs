@@ -40,7 +40,7 @@ public sealed class WireTableSpec
     };
 
     [Theory, MemberData(nameof(Names))]
-    public void Reads_what_it_has_written(string name)
+    public void Round_trips_each_sample(string name)
     {
         var (_, value) = Samples.All.Single(sample => sample.Name == name);
         var row = WireTable.ByType[value.GetType()];
@@ -56,11 +56,11 @@ public sealed class WireTableSpec
         Assert.Empty(WireTable.Rows.Select(row => row.Manifest).Except(Samples.All.Select(sample => sample.Name)));
 
     [Fact]
-    public void Names_every_type_by_two_or_three_letters() =>
+    public void Every_manifest_has_two_or_three_letters() =>
         Assert.All(WireTable.Rows, row => Assert.Matches("^[a-z]{2,3}$", row.Manifest));
 
     [Theory, MemberData(nameof(Families))]
-    public void Covers_every_member_of_a_family(Type family)
+    public void Has_a_sample_for_every_subtype(Type family)
     {
         var sampled = Samples.All.SelectMany(sample => Shape.TypesIn(sample.Value)).ToHashSet();
         var members = family.Assembly.GetTypes().Where(type => type.IsSubclassOf(family) && !type.IsAbstract).ToList();
@@ -70,7 +70,7 @@ public sealed class WireTableSpec
     }
 
     [Theory, MemberData(nameof(Enums))]
-    public void Gives_every_word_its_number_of_the_model(Type model, Type wire)
+    public void Wire_enums_have_the_same_names_and_numbers_as_the_model(Type model, Type wire)
     {
         var written = Enum.GetNames(wire).Where(name => name != "Unspecified").ToDictionary(name => name, name => (int)Enum.Parse(wire, name));
         var meant = Enum.GetNames(model).ToDictionary(name => name, name => (int)Enum.Parse(model, name));
@@ -79,7 +79,7 @@ public sealed class WireTableSpec
     }
 
     [Fact]
-    public void Refuses_a_word_that_it_does_not_know()
+    public void Rejects_an_unknown_enum_value()
     {
         var update = new UpdateBatch([new Update.AttemptFinished(default, new AttemptId(ExecutionId.Parse("backup.20261124T120000Z"), "node-1", 1), (Outcome)99)]);
 
@@ -89,7 +89,7 @@ public sealed class WireTableSpec
     }
 
     [Fact]
-    public void Refuses_a_kind_of_event_that_it_does_not_know()
+    public void Rejects_an_unknown_event_kind()
     {
         var entry = new Actors.Wire.Proto.PartitionEvents { Events = { new Actors.Wire.Proto.JobEvent { Job = "backup" } } };
 
@@ -99,7 +99,7 @@ public sealed class WireTableSpec
     }
 
     [Fact]
-    public void Refuses_to_cut_a_due_time()
+    public void Rejects_a_due_time_with_fractional_seconds()
     {
         var query = new AskOpen(ExecutionId.Scheduled(JobId.Of("backup"), DateTimeOffset.UnixEpoch.AddMilliseconds(1)));
 
@@ -109,7 +109,7 @@ public sealed class WireTableSpec
     }
 
     [Fact]
-    public void Reads_every_job_definition_as_it_was_written()
+    public void Round_trips_every_generated_job_definition()
     {
         var row = WireTable.ByType[typeof(JobDefinition)];
         GenJob.Any.Seeded().Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Of(job));
