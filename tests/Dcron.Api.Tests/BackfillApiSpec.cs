@@ -53,7 +53,8 @@ public sealed class BackfillApiSpec : ApiSpec
         await Host.SendAsync(HttpMethod.Post, Path, Range);
 
         Assert.Equal("running", (await Host.GetAsync(Path)).Json.GetProperty("state").GetString());
-        Assert.Equal(("cancelled", 2), (await Host.SendAsync(HttpMethod.Delete, Path)).Json is var json ? (json.GetProperty("state").GetString(), json.GetProperty("cancelled").GetInt32()) : default);
+        var json = (await Host.SendAsync(HttpMethod.Delete, Path)).Json;
+        Assert.Equal(("cancelled", 2), (json.GetProperty("state").GetString(), json.GetProperty("cancelled").GetInt32()));
     }
 
     [Fact]
