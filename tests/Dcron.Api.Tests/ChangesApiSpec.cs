@@ -3,7 +3,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>JSON is written with single quotes here.</summary>
+/// <summary>JSON literals in this spec use single quotes, which are converted before sending.</summary>
 public sealed class ChangesApiSpec : ApiSpec
 {
     private const string Other = "{'schedule': '@daily', 'work': {'kind': 'noop'}}";

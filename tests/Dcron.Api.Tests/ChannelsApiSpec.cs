@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>Nothing is sent here. Every credential contains "hush", which no response may.</summary>
+/// <summary>These tests send no notifications. Every credential contains "hush", which must not appear in any response.</summary>
 public sealed class ChannelsApiSpec : ApiSpec
 {
     private const string Url = "https://a.example.org/hush";

@@ -15,7 +15,7 @@ public sealed class ClientLimitSpec : ApiSpec
         using var watched = await Host.Http.GetAsync("/api/events", HttpCompletionOption.ResponseHeadersRead);
         Client.Attempts["a"] = new NodeAttempts([], 1, 0, 0);
         var works = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
-        // From here on it waits for the node.
+        // Once the drain is set, its request stays open and waits for the node.
         while (Client.Nodes[0].Drain is null) await Task.Yield();
 
         var refused = await Host.GetAsync("/api/nodes");

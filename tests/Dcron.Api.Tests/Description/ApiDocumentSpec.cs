@@ -69,7 +69,7 @@ public sealed class ApiDocumentSpec : ApiSpec
         foreach (var (name, example) in Contract.Document["components"]!["examples"]!.AsObject()) AssertFits("Problem", example!["value"]!, name);
     }
 
-    /// <summary>Each endpoint says itself which parameters it knows, when it is given another.</summary>
+    /// <summary>Each endpoint lists its valid parameters when it is given an unknown one.</summary>
     [Fact]
     public async Task Tells_of_the_parameters_that_are_taken_and_of_no_others()
     {

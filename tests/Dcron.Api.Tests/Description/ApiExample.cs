@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>A request made of the examples in the API's document.</summary>
+/// <summary>A request built from the examples in the OpenAPI document.</summary>
 internal sealed record ApiExample(ApiOperation Operation, string Name, string Target, IReadOnlyDictionary<string, string> Headers, string? ContentType, byte[]? Body)
 {
-    /// <summary>One for each example of a body and for each parameter that may be left out, and one without any of these.</summary>
+    /// <summary>Creates one request per body example, one per optional parameter, and one with neither unless a body is required.</summary>
     public static IEnumerable<ApiExample> Of(ApiOperation operation)
     {
         var required = operation.Parameters.Where(p => (string?)p["in"] != "path" && p["required"]?.GetValue<bool>() == true).ToList();

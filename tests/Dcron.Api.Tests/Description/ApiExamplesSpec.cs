@@ -1,6 +1,6 @@
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>Does what the API's document shows. <see cref="ApiHost"/> holds every answer against the described schema.</summary>
+/// <summary>Sends every example in the OpenAPI document. <see cref="ApiHost"/> validates each response against its schema.</summary>
 public sealed class ApiExamplesSpec : ApiSpec
 {
     [Fact]
@@ -9,10 +9,10 @@ public sealed class ApiExamplesSpec : ApiSpec
         foreach (var example in Host.Contract.Operations.SelectMany(ApiExample.Of))
         {
             ApiWorld.Fill(Client);
-            // The examples that show and cancel a backfill need one under way, and those that begin one need none.
+            // The examples that show or cancel a backfill need a running one, while those that start one must find none.
             if ($"{example}".StartsWith("POST /api/jobs/{name}/backfill", StringComparison.Ordinal))
                 await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup/backfill");
-            // The execution of the examples is running, which a kill needs and a mark refuses.
+            // The example execution is running, as a kill requires, but marking it as succeeded needs a failed one.
             if ($"{example}".Contains("/mark-succeeded", StringComparison.Ordinal))
                 Client.Entries = [Client.Entries[0] with { Due = FakeClient.Now, Outcome = "Failed" }];
             var answer = await example.SendAsync(Host);

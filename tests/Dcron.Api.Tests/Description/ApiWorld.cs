@@ -12,12 +12,12 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>What the examples in the API's document speak of.</summary>
+/// <summary>The jobs, nodes and other resources that the OpenAPI examples refer to.</summary>
 internal static class ApiWorld
 {
     private static readonly ExecutionId Execution = ExecutionId.Parse("backup.20261124T070000Z");
 
-    /// <summary>Puts all of it there, as if nothing had ever been changed.</summary>
+    /// <summary>Resets the fake client to the initial example data.</summary>
     public static void Fill(FakeClient client)
     {
         client.Clear();

@@ -9,12 +9,12 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>Holds the schemas of what users write against the code that reads it.</summary>
+/// <summary>Checks the request schemas against the code that parses the requests.</summary>
 public sealed class DocumentSchemaSpec : ApiSpec
 {
     private const string Stranger = "zzzzzzzzzzzz";
 
-    // What a schema cannot say: what a text means, how long a duration is, and what two fields say together.
+    // Fields with rules that a schema cannot express: the syntax of a text, the range of a duration, or a constraint across fields.
     private static readonly string[] BeyondSchemas =
     [
         "name", "schedule", "timezone", "expiresAt", "jitter", "timeout", "killGrace", "calendars", "after.jobs", "target.wait", "misfire.window", "retry.delay", "retry.maxDelay",

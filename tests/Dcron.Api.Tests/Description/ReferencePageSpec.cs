@@ -28,7 +28,7 @@ public sealed class ReferencePageSpec : ApiSpec
         (await Host.SendAsync(HttpMethod.Get, path, null, request => request.Headers.Add("Origin", "https://example.org"))).AssertProblem(403, "cross-origin");
     }
 
-    /// <summary>A proxy may have put a prefix before the path.</summary>
+    /// <summary>A proxy may have added a path prefix.</summary>
     [Fact]
     public async Task Leads_from_the_path_without_a_slash_without_naming_the_path_before_it()
     {

@@ -4,12 +4,12 @@ using CsCheck;
 
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>Makes values of the schemas in the API's document: plain ones that a reader takes, and at random good and wrong ones.</summary>
+/// <summary>Generates values for the OpenAPI schemas: minimal valid ones, and random valid and invalid ones.</summary>
 internal sealed class SchemaValues(JsonObject document)
 {
     private static readonly Gen<string> Strange = Gen.OneOf("true", "0", "-1", "1.5", "1e400", "\"\"", "\"zzz\"", "[]", "{}", "[1]", "[\"x\", \"x\"]", "{\"zzz\": 1}", "[[]]");
 
-    /// <summary>Every object with fields of its own in a document of that schema, its path, its schema, and how it is put into a document that is sound but for it.</summary>
+    /// <summary>Enumerates each object with properties in a document of this schema: its path, its schema, a minimal value, and a function that embeds it in an otherwise valid document.</summary>
     public IEnumerable<(string Path, JsonObject Schema, JsonObject Plain, Func<JsonObject, JsonObject> Whole)> Objects(JsonObject schema, string path = "", Func<JsonObject, JsonObject>? whole = null)
     {
         whole ??= part => part;
@@ -37,7 +37,7 @@ internal sealed class SchemaValues(JsonObject document)
         }
     }
 
-    /// <summary>Values of the schema, now and then with something in them that does not belong there.</summary>
+    /// <summary>Generates values of the schema, occasionally with an invalid part.</summary>
     public Gen<string> Any(JsonObject schema)
     {
         schema = Resolved(schema);
@@ -84,7 +84,7 @@ internal sealed class SchemaValues(JsonObject document)
 
     private static IEnumerable<JsonObject> Alternatives(JsonObject schema) => schema["oneOf"]?.AsArray().Select(branch => branch!.AsObject()) ?? [];
 
-    /// <param name="with">A field that is about to be added: what it needs beside it is there, and what it excludes is not.</param>
+    /// <param name="with">A field that the caller will add. The result has the fields that it requires and none that it excludes.</param>
     private JsonObject Plain(JsonObject schema, string? with)
     {
         var needed = (schema["required"]?.AsArray() ?? []).Select(r => (string)r!).ToList();

@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>The clock stands at 07:00:00.</summary>
+/// <summary>Dkron's <c>@after</c> schedule. The clock is fixed at 07:00:00.</summary>
 public sealed class DkronAfterSpec : DkronSpec
 {
     private const string Late = "@after 2026-11-24T06:50:00Z <PT30M";

@@ -2,7 +2,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>What the client libraries of Dkron send, byte for byte, and what each of them needs in return.</summary>
+/// <summary>The exact requests of Dkron's client libraries, and the responses that each of them needs.</summary>
 public sealed class DkronClientsSpec : DkronSpec
 {
     private const string TerraformJob = """

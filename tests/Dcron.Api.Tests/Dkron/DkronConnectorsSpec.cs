@@ -7,7 +7,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>What the keys of the executors grpc, nats, rabbitmq and kafka become. Nothing runs here.</summary>
+/// <summary>How the settings of Dkron's grpc, nats, rabbitmq and kafka executors are converted. No job is run.</summary>
 public sealed class DkronConnectorsSpec : DkronSpec
 {
     [Theory]

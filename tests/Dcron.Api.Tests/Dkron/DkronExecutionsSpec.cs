@@ -161,7 +161,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
             Client.Keep(view with { Open = [Execution(id, Running(second), Armed("n2"))] });
         }
 
-        // It runs on though its job is deleted.
+        // The execution keeps running after its job is deleted.
         Client.Projection.Left = (await Client.FindJobAsync(JobId.Of("one"), default))!.Open;
         Client.Forget(JobId.Of("one"));
 
