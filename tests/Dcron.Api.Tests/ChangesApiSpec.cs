@@ -17,7 +17,7 @@ public sealed class ChangesApiSpec : ApiSpec
     [InlineData("{'action': 'pause', 'jobs': ['j']}", "dropped", "POST jobs/j/pause", "{'by': 'another'}")]
     [InlineData("{'action': 'drain', 'node': 'a'}", "loses-node", "POST nodes/a/drain", "{'reason': 'theirs'}")]
     [InlineData("{'action': 'calendar', 'calendar': {'name': 'c', 'dates': ['2026-11-25']}}", "dropped", "PUT calendars/c", "{'dates': ['2031-01-01']}")]
-    public async Task Foresees_makes_and_undoes_but_never_what_another_has_changed_since(string change, string kind, string theirs, string? body)
+    public async Task Previews_applies_and_undoes_a_change_but_keeps_later_edits(string change, string kind, string theirs, string? body)
     {
         await SendAsync("PUT calendars/c", "{'dates': ['2030-01-01']}");
         await SendAsync("PUT jobs/j", Backup.Insert(1, "'calendars': ['c'], "));
@@ -40,7 +40,7 @@ public sealed class ChangesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Leaves_an_edit_that_comes_between_its_look_and_its_command()
+    public async Task An_undo_keeps_an_edit_made_between_its_read_and_its_write()
     {
         await Host.PutJobAsync("j", Backup);
         await SendAsync("POST changes", Edit);
@@ -50,7 +50,7 @@ public sealed class ChangesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Undoes_a_deletion_whose_answer_was_lost_and_which_the_trash_has_not_kept()
+    public async Task Undoes_a_deletion_despite_a_lost_reply_and_a_missing_trash_entry()
     {
         await Host.PutJobAsync("j", Backup);
         await SendAsync("POST jobs/j/pause", "{'reason': 'dangerous'}");
@@ -64,7 +64,7 @@ public sealed class ChangesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Does_nothing_when_the_search_finds_other_jobs_than_the_dry_run()
+    public async Task Changes_nothing_if_the_matching_jobs_differ_from_the_dry_run()
     {
         await Host.PutJobAsync("j", Backup);
         var seen = (await SendAsync("POST changes?dryRun=true", Delete)).GetProperty("fingerprint").GetString();
@@ -76,14 +76,14 @@ public sealed class ChangesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Takes_no_slip_for_all_jobs()
+    public async Task Never_treats_an_invalid_selector_as_all_jobs()
     {
         foreach (var (field, members) in new[] { ("jobs", "'all': false"), ("q", "'q': ' '"), ("label", "'label': 'team'"), ("set", "'all': true, 'set': {}") })
             (await AskAsync("POST changes", $"{{'action': 'delete', {members}}}")).AssertField(field);
     }
 
     [Fact]
-    public async Task The_command_line_shows_asks_makes_and_tells_what_it_could_not_undo()
+    public async Task The_CLI_previews_confirms_and_applies_changes_and_reports_a_partial_undo()
     {
         foreach (var name in new[] { "j", "k" }) await Host.PutJobAsync(name, Backup);
         const string edit = "edit --search backup --set-minute 5 --set-label team=x --set-owner ops@example.org";

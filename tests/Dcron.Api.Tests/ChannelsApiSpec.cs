@@ -17,7 +17,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     private AlertSettings Effective => Channels.Directory.Effective;
 
     [Fact]
-    public async Task A_managed_channel_means_what_the_same_channel_in_a_file_means()
+    public async Task A_managed_channel_is_equivalent_to_the_same_channel_in_a_file()
     {
         const string Defaults = "dcron.alerts { per-hour = 7, repeat = 2h, timezone = Asia/Tokyo }\n";
         Channels.Reload(Defaults);
@@ -55,7 +55,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1,b=2"], "exceptLabels": ["a=1,b=2"]}""", "exceptLabels labels")]
     [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1", "a=2"], "exceptLabels": ["a=1", "a=2", "b=1,2"]}""", "labels")]
     [InlineData("""{"type": "http", "url": "https://example.org", "body": "{\"hush\": {{ .Title }} }"}""", "body")]
-    public async Task Names_every_invalid_field_and_no_credential(string document, string fields) =>
+    public async Task Names_every_invalid_field_without_revealing_credentials(string document, string fields) =>
         Assert.Equal(fields, FieldsOf(await PutAsync("a", document)));
 
     [Theory]
@@ -137,7 +137,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task A_channel_without_its_key_stays_routed_until_all_its_credentials_are_entered_again()
+    public async Task A_channel_with_a_missing_key_stays_routed_but_needs_all_credentials_again()
     {
         var foreign = new ManagedChannel("a", ChannelField.NoValues.Add("type", "webhook").Add("jobs", "pay"));
         Channels.Apply(new ChannelCommand.Restore([ChannelKey.Create().Seal(foreign, ChannelField.NoValues.Add("url", Url).Add("secret", "hush"))]));
@@ -150,7 +150,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task The_CLI_changes_only_what_it_is_given()
+    public async Task The_CLI_changes_only_the_given_settings()
     {
         Assert.Equal("created a\n", (await DcronAsync("set a type=http jobs=x jobs=y method=PUT per-hour=5 group=off --from-file url=-", Url + "\n")).Out);
         Assert.Equal("updated a\n", (await DcronAsync("set a type=slack labels=team=web per-hour=")).Out);

@@ -10,7 +10,7 @@ public sealed class ClientLimitSpec : ApiSpec
     private protected override ApiSettings? Settings => ApiSettings.Loopback with { RequestsPerClient = 1 };
 
     [Fact]
-    public async Task Asks_a_client_that_floods_to_wait_but_not_one_that_only_watches()
+    public async Task Limits_concurrent_requests_per_client_without_counting_event_streams()
     {
         using var watched = await Host.Http.GetAsync("/api/events", HttpCompletionOption.ResponseHeadersRead);
         Client.Attempts["a"] = new NodeAttempts([], 1, 0, 0);

@@ -40,7 +40,7 @@ public sealed class ClusterApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Tells_who_was_taken_out_by_whom_and_why()
+    public async Task Shows_which_node_was_downed_by_which_and_why()
     {
         ListedNode a = new(new Incarnation(1), "a", "10.0.0.1:4053"), b = new(new Incarnation(2), "b", "10.0.0.2:4053");
         Client.List = MemberList.First("c1", "dcron", new ListChange("1", ListChangeKind.Founded, "a", "the store is new", FakeClient.Now, [a, b]))
@@ -60,13 +60,13 @@ public sealed class ClusterApiSpec : ApiSpec
     [Theory]
     [InlineData("/api/nodes")]
     [InlineData("/api/cluster")]
-    public async Task Refuses_parameters(string path)
+    public async Task Rejects_query_parameters(string path)
     {
         (await Host.GetAsync(path + "?limit=5")).AssertField("limit", "invalid-query");
     }
 
     [Fact]
-    public async Task Says_that_no_scheduler_answers()
+    public async Task Returns_503_if_no_scheduler_responds()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
 

@@ -6,7 +6,7 @@ namespace Dcron.Api.Tests;
 public sealed class CursorSpec
 {
     [Fact]
-    public void Gives_back_the_place_it_was_made_from()
+    public void Round_trips_the_position()
     {
         Gen.String[Gen.Char.AlphaNumeric, 0, 200].Seeded().Sample(place =>
         {
@@ -22,7 +22,7 @@ public sealed class CursorSpec
     }
 
     [Fact]
-    public void Refuses_any_mangled_character()
+    public void Rejects_a_cursor_with_any_changed_character()
     {
         var cursor = Cursor.Write("jobs", "nightly-backup");
         for (var i = 0; i < cursor.Length - 1; i++)
@@ -33,7 +33,7 @@ public sealed class CursorSpec
     }
 
     [Fact]
-    public void Refuses_another_list()
+    public void Rejects_a_cursor_of_another_list()
     {
         Assert.False(Cursor.TryRead("executions of a", Cursor.Write("executions of b", "1"), out _));
     }

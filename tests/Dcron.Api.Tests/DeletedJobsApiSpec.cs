@@ -6,7 +6,7 @@ namespace Dcron.Api.Tests;
 public sealed class DeletedJobsApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Brings_a_deleted_job_back_with_its_pause()
+    public async Task Restores_a_deleted_job_with_its_pause()
     {
         await Host.PutJobAsync("backup", Backup);
         await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/pause", """{"reason":"it deletes too much"}""");
@@ -23,7 +23,7 @@ public sealed class DeletedJobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Restores_nothing_that_was_not_deleted_or_in_place_of_another_job()
+    public async Task Refuses_to_restore_an_unknown_job_or_to_overwrite_an_existing_one()
     {
         await Host.PutJobAsync("backup", Backup);
         await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup");

@@ -8,7 +8,7 @@ namespace Dcron.Api.Tests;
 public sealed class DeparturesApiSpec : ApiSpec
 {
     [Fact]
-    public async Task Lets_a_node_leave()
+    public async Task Makes_a_node_leave_the_cluster()
     {
         Client.Nodes = [.. Client.Nodes, Node("c", "up")];
 
@@ -21,7 +21,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Refuses_what_would_end_the_cluster_unless_it_is_forced()
+    public async Task Refuses_to_remove_the_last_scheduler_or_the_quorum_unless_forced()
     {
         Assert.EndsWith("add ?force=true.", (await PostAsync("leave", """{"node": "a"}""")).AssertProblem(409, "cluster-refused"));
         (await PostAsync("down", """{"node": "a"}""")).AssertProblem(409, "cluster-refused");
@@ -35,7 +35,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Lets_unreachable_nodes_count_as_dead()
+    public async Task Downs_unreachable_nodes()
     {
         Client.Nodes = [Node("a", "up"), Node("b", "up"), Node("c", "unreachable")];
 
@@ -47,7 +47,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Shows_an_awaited_attempt_and_downs_its_node_although_it_is_no_member()
+    public async Task Shows_an_awaited_attempt_and_downs_its_node_although_it_left_the_cluster()
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
@@ -61,7 +61,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_an_awaited_node_in_the_cluster_in_a_kill_and_in_refusals()
+    public async Task Names_an_awaited_node_in_the_cluster_status_kill_replies_and_errors()
     {
         await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
@@ -101,10 +101,10 @@ public sealed class DeparturesApiSpec : ApiSpec
     [InlineData("leave", "node")]
     [InlineData("down", "node")]
     [InlineData("handover", "node", """{"node": "b"}""")]
-    public async Task Names_the_field_that_is_missing_or_not_taken(string verb, string field, string body = "{}") => (await PostAsync(verb, body)).AssertField(field);
+    public async Task Names_the_missing_or_unsupported_field(string verb, string field, string body = "{}") => (await PostAsync(verb, body)).AssertField(field);
 
     [Fact]
-    public async Task Says_that_there_is_no_such_node() => (await PostAsync("leave", """{"node": "z"}""")).AssertProblem(404, "node-not-found");
+    public async Task Returns_404_for_an_unknown_node() => (await PostAsync("leave", """{"node": "z"}""")).AssertProblem(404, "node-not-found");
 
     private Task<Answer> PostAsync(string verb, string? body = null) => Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
 

@@ -12,7 +12,7 @@ public sealed class ApiDocumentSpec : ApiSpec
     private ApiContract Contract => Host.Contract;
 
     [Fact]
-    public async Task Is_a_document_of_OpenAPI_3_1_without_a_fault()
+    public async Task Is_a_valid_OpenAPI_3_1_document()
     {
         var answer = await Host.GetAsync("/openapi/v1.json");
 
@@ -24,7 +24,7 @@ public sealed class ApiDocumentSpec : ApiSpec
     }
 
     [Fact]
-    public void Has_schemas_by_the_rules_of_JSON_schema()
+    public void Every_schema_is_a_valid_JSON_Schema()
     {
         foreach (var (name, schema) in Contract.Document["components"]!["schemas"]!.AsObject())
         {
@@ -34,7 +34,7 @@ public sealed class ApiDocumentSpec : ApiSpec
     }
 
     [Fact]
-    public void Uses_every_schema_and_has_every_one_that_it_uses()
+    public void Has_no_unused_or_missing_schemas()
     {
         var used = Contract.Document.ToJsonString().Split("#/components/schemas/").Skip(1).Select(rest => rest[..rest.IndexOf('"', StringComparison.Ordinal)]).Distinct().Order(StringComparer.Ordinal);
 
@@ -50,11 +50,11 @@ public sealed class ApiDocumentSpec : ApiSpec
     }
 
     [Fact]
-    public void Gives_every_operation_a_name_of_its_own() =>
+    public void Every_operation_has_a_unique_ID() =>
         Assert.Equal(Contract.Operations.Count, Contract.Operations.Select(o => o.Id).Distinct(StringComparer.OrdinalIgnoreCase).Count());
 
     [Fact]
-    public void Has_no_example_that_its_schema_refuses()
+    public void Every_example_matches_its_schema()
     {
         foreach (var operation in Contract.Operations)
         {
@@ -71,7 +71,7 @@ public sealed class ApiDocumentSpec : ApiSpec
 
     /// <summary>Each endpoint lists its valid parameters when it is given an unknown one.</summary>
     [Fact]
-    public async Task Tells_of_the_parameters_that_are_taken_and_of_no_others()
+    public async Task Documents_exactly_the_query_parameters_that_each_endpoint_accepts()
     {
         const string stranger = "zzzzzzzzzzzz";
         foreach (var operation in Contract.Operations.Where(o => o.Path.StartsWith("/api/", StringComparison.Ordinal)))

@@ -34,7 +34,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
 
     [Theory]
     [MemberData(nameof(Documents))]
-    public void Knows_the_same_fields_as_the_reader(string operation, string schema)
+    public void The_schema_has_the_same_fields_as_the_parser(string operation, string schema)
     {
         foreach (var (_, found, plain, whole) in Schemas.Objects(SchemaOf(schema)))
         {
@@ -46,12 +46,12 @@ public sealed class DocumentSchemaSpec : ApiSpec
     }
 
     [Fact]
-    public void Has_the_fields_of_a_job_in_the_order_in_which_they_are_written() =>
+    public void The_job_schema_lists_fields_in_serialization_order() =>
         Assert.Equal(JobDocument.Members, SchemaOf("JobDocument")["properties"]!.AsObject().Select(p => p.Key));
 
     [Theory]
     [MemberData(nameof(Documents))]
-    public void Tells_the_defaults_that_the_reader_has(string operation, string schema)
+    public void The_schema_has_the_same_defaults_as_the_parser(string operation, string schema)
     {
         foreach (var (path, found, plain, whole) in Schemas.Objects(SchemaOf(schema)))
         {
@@ -70,7 +70,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
 
     [Theory]
     [MemberData(nameof(Documents))]
-    public void Accepts_and_refuses_what_the_reader_does(string operation, string schema)
+    public void The_schema_accepts_and_rejects_the_same_documents_as_the_parser(string operation, string schema)
     {
         var body = Host.Contract.Operations.Single(o => o.Id == operation).SchemaOfBody(JsonAnswer.ContentType);
         Schemas.Any(SchemaOf(schema)).Seeded().Sample(

@@ -5,7 +5,7 @@ namespace Dcron.Api.Tests.Description;
 public sealed class ReferencePageSpec : ApiSpec
 {
     [Fact]
-    public async Task Takes_everything_from_this_node_and_has_the_browser_see_to_it()
+    public async Task Loads_only_local_resources_and_enforces_that_with_a_CSP()
     {
         var page = await Host.GetAsync("/docs/");
 
@@ -22,7 +22,7 @@ public sealed class ReferencePageSpec : ApiSpec
     [Theory]
     [InlineData("/docs/")]
     [InlineData("/openapi/v1.json")]
-    public async Task Is_kept_from_the_pages_of_other_sites(string path)
+    public async Task Rejects_foreign_hosts_and_origins(string path)
     {
         (await Host.SendAsync(HttpMethod.Get, path, null, request => request.Headers.Host = "rebound.example.org")).AssertProblem(403, "foreign-host");
         (await Host.SendAsync(HttpMethod.Get, path, null, request => request.Headers.Add("Origin", "https://example.org"))).AssertProblem(403, "cross-origin");
@@ -30,7 +30,7 @@ public sealed class ReferencePageSpec : ApiSpec
 
     /// <summary>A proxy may have added a path prefix.</summary>
     [Fact]
-    public async Task Leads_from_the_path_without_a_slash_without_naming_the_path_before_it()
+    public async Task Adds_the_trailing_slash_with_a_relative_redirect()
     {
         using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false });
         using var answer = await http.GetAsync(new Uri(Host.Http.BaseAddress!, "/docs"));

@@ -18,7 +18,7 @@ public sealed class DkronAfterSpec : DkronSpec
     [InlineData("P1M1D", 31 * 86_400)]
     [InlineData("P1Y", 365 * 86_400)]
     [InlineData("P5Y", 366 * 86_400)]
-    public async Task Is_a_one_off_whose_misfire_window_is_the_grace_period(string grace, int window)
+    public async Task Becomes_a_one_off_job_whose_misfire_window_is_the_grace_period(string grace, int window)
     {
         var schedule = $"@after 2027-01-01T10:00:00+01:00 <{grace}";
         await CreateAsync(Job(schedule));
@@ -52,7 +52,7 @@ public sealed class DkronAfterSpec : DkronSpec
     [InlineData(Late, ""","last_success":"2026-11-24T06:50:01Z" """, false)]
     [InlineData(Late, ""","last_error":"2026-11-24T06:50:01Z" """, false)]
     [InlineData(Late, ""","last_success":"2026-11-23T06:50:01Z" """, true)]
-    public async Task A_late_job_runs_within_its_grace_period_unless_it_is_barred_or_has_run(string schedule, string more, bool runs)
+    public async Task A_late_job_runs_within_its_grace_period_unless_inactive_or_already_run(string schedule, string more, bool runs)
     {
         var answer = await PostAsync("/v1/jobs", Job(schedule, more));
 
@@ -62,7 +62,7 @@ public sealed class DkronAfterSpec : DkronSpec
     }
 
     [Fact]
-    public async Task A_request_that_is_repeated_after_a_lost_answer_asks_for_the_same_run()
+    public async Task A_retry_after_a_lost_response_requests_the_same_run()
     {
         Client.LosesAnAnswer = true;
         Assert.Equal(503, (await PostAsync("/v1/jobs", Job(Late))).Status);
@@ -105,7 +105,7 @@ public sealed class DkronAfterSpec : DkronSpec
     }
 
     [Fact]
-    public async Task The_native_API_warns_of_a_time_that_has_passed()
+    public async Task The_native_API_warns_about_a_time_in_the_past()
     {
         const string Document = """{"name":"once","schedule":"@at 2026-11-24T06:59:58Z","work":{"kind":"shell","command":"true"}}""";
 

@@ -10,7 +10,7 @@ public sealed class DkronClientsSpec : DkronSpec
         """;
 
     [Fact]
-    public async Task Curl_with_its_own_content_type()
+    public async Task Accepts_a_job_with_the_default_content_type_of_curl()
     {
         var answer = await SendRawAsync(
             """
@@ -26,7 +26,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task JavaScript_posts_the_job_of_version_0_and_reads_it_back()
+    public async Task The_JavaScript_client_creates_lists_and_deletes_a_version_0_job()
     {
         var created = await SendRawAsync(
             """
@@ -45,7 +45,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Python_of_2017_probes_creates_runs_and_asks_where_executions_used_to_be()
+    public async Task The_2017_Python_client_works_with_the_legacy_executions_route()
     {
         const string headers = "\nHost: {host}\nUser-Agent: python-requests/2.18.4\nAccept-Encoding: gzip, deflate\nAccept: */*\nConnection: keep-alive";
         var probe = await SendRawAsync("GET /v1 HTTP/1.1" + headers);
@@ -72,7 +72,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Django_sends_whole_records_back_with_null_parents()
+    public async Task The_Django_client_can_post_back_whole_records_with_null_parents()
     {
         const string headers = "\nHost: {host}\nUser-Agent: python-requests/2.32.3\nAccept-Encoding: gzip, deflate\nAccept: */*\nAuthorization: Basic ZGtyb246c2VjcmV0";
         const string job = """{"name": "job_cleanup", "schedule": "@manually", "executor": "shell", "tags": {"label": "testapp:1"}, "metadata": {"temp": "true"}, "disabled": false, "executor_config": {"shell": "true", "command": "./manage.py clear"}, "parent_job": null}""";
@@ -86,7 +86,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Php_takes_nothing_but_200_and_201_for_success()
+    public async Task The_PHP_client_gets_only_200_or_201_on_success()
     {
         const string headers = "\nHost: {host}\nUser-Agent: GuzzleHttp/7\nContent-Type: application/json\nAccept: application/json";
         var created = await SendRawAsync("POST /v1/jobs?runoncreate=1 HTTP/1.1" + headers + "\nContent-Length: {length}", Minimal);
@@ -99,7 +99,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Ruby_posts_jobs_and_an_old_generated_client_posts_busy()
+    public async Task The_Ruby_client_can_POST_to_jobs_and_to_busy()
     {
         const string headers = "\nHost: {host}\nUser-Agent: Swagger-Codegen/1.0.0/ruby\nContent-Type: application/json\nAccept: application/json\nExpect: ";
         Assert.Equal(201, (await SendRawAsync("POST /v1/jobs?runoncreate=true HTTP/1.1" + headers + "\nContent-Length: {length}", Minimal)).Status);
@@ -119,7 +119,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Terraform_shows_the_text_of_a_refusal()
+    public async Task Terraform_gets_a_validation_error_as_plain_text()
     {
         var answer = await SendRawAsync("POST /v1/jobs HTTP/1.1\nHost: {host}\nUser-Agent: Go-http-client/1.1\nContent-Length: {length}\nContent-Type: application/json", TerraformJob.Replace("0 */5", "*/5", StringComparison.Ordinal));
 
@@ -127,7 +127,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Java_sends_nulls_for_all_that_is_optional()
+    public async Task The_Java_client_can_send_null_for_every_optional_field()
     {
         var answer = await SendRawAsync(
             "POST /v1/jobs HTTP/1.1\nHost: {host}\nUser-Agent: Java/17.0.9\nContent-Type: application/json\nAccept: application/json, application/*+json\nContent-Length: {length}",
@@ -137,7 +137,7 @@ public sealed class DkronClientsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task An_exporter_lists_a_thousand_and_needs_no_output()
+    public async Task An_exporter_can_list_a_thousand_jobs_and_executions_without_output()
     {
         await CreateAsync(Minimal);
         var jobs = await SendRawAsync("GET /v1/jobs?_start=0&_end=1000&_sort=id&_order=ASC HTTP/1.1\nHost: {host}\nUser-Agent: Go-http-client/1.1");

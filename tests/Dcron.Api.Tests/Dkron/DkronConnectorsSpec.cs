@@ -30,7 +30,7 @@ public sealed class DkronConnectorsSpec : DkronSpec
     [InlineData(
         """{"brokerAddress":"a:1,b:2","topic":"t","key":"k","tlsEnable":"true","tlsInsecureSkipVerify":"true","saslUsername":"me"}""",
         """{"kind":"kafka","url":"kafkas://a:1,kafkas://b:2","topic":"t","key":"k","partitioner":"fnv1a","tls":{"skipVerify":true}}""")]
-    public async Task Reads_every_key_gives_it_back_and_shows_viewers_no_password(string config, string work)
+    public async Task Round_trips_every_key_and_masks_passwords_for_viewers(string config, string work)
     {
         var job = await DefineAsync((string)JsonNode.Parse(work)!["kind"]!, config);
 
@@ -51,7 +51,7 @@ public sealed class DkronConnectorsSpec : DkronSpec
     [InlineData("grpc", """{"url":"a:1/b/c","expectCode":"OK"}""", "expectCode must be a number from 0 to 16")]
     [InlineData("nats", """{"url":"a"}""", "subject is missing")]
     [InlineData("rabbitmq", """{"url":"http://me:hunter2@a"}""", "url must be an address that begins with amqp:// or amqps://; queue.name is missing")]
-    public async Task Tells_mistakes_by_the_keys_of_Dkron(string executor, string config, string reason) =>
+    public async Task Reports_errors_with_the_Dkron_key_names(string executor, string config, string reason) =>
         Assert.Equal($"executor {executor}: {reason}", Assert.IsType<ForeignWork>((await DefineAsync(executor, config)).Work).Reason);
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class DkronConnectorsSpec : DkronSpec
     [InlineData("""{"url":"amqp://a","queue.name":"q","queue.create":"true","queue.durable":"true"}""", false)]
     [InlineData("""{"url":"amqp://a","queue.name":"q","queue.create":"true","queue.exclusive":"true"}""", false)]
     [InlineData("""{"url":"amqp://a","queue.name":"q"}""", false)]
-    public async Task Warns_of_a_transient_queue(string config, bool warns)
+    public async Task Warns_about_a_transient_queue(string config, bool warns)
     {
         var notes = DkronWork.Read(DkronView.Plain(await DefineAsync("rabbitmq", config))).Notes;
 

@@ -12,7 +12,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public async Task Answers_no_executions_by_an_empty_array()
+    public async Task Returns_an_empty_array_if_there_are_no_executions()
     {
         await CreateAsync(Minimal);
         var answer = await GetAsync("/v1/jobs/backup/executions");
@@ -40,7 +40,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("no headers were sent\nHTTP/1.1 200 OK\n\nwell", 200, "no headers were sent\nwell")]
     [InlineData("GET / HTTP/1.1\n\nHTTP/1.1 200 OK\nA: b\n\nwell", 200, "GET / HTTP/1.1\n\nHTTP/1.1 200 OK\nA: b\n\nwell")]
     [InlineData("HTTP/1.1 200 OK\n\nby curl", 0, "HTTP/1.1 200 OK\n\nby curl")]
-    public async Task Shows_of_an_answer_the_body_alone(string output, int exitCode, string shown)
+    public async Task Shows_only_the_body_of_an_HTTP_response(string output, int exitCode, string shown)
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon, Attempt(1, Outcome.Succeeded, output, "", exitCode: exitCode));
@@ -49,7 +49,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Makes_ids_of_start_and_node_and_finds_an_execution_by_them()
+    public async Task Builds_IDs_from_start_time_and_node_and_finds_executions_by_ID()
     {
         await CreateAsync(Minimal);
         for (var day = 0; day < 250; day++) Keep("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, $"day {day}", "", Noon.AddDays(-day)));
@@ -64,7 +64,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Finds_an_execution_that_no_list_shows_any_more()
+    public async Task Finds_an_execution_too_old_to_be_listed()
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon.AddDays(-900), Attempt(1, Outcome.Succeeded, "old", "", Noon.AddDays(-900)));
@@ -76,7 +76,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Lists_a_hundred_that_have_begun_however_many_are_armed()
+    public async Task Lists_a_hundred_started_executions_regardless_of_armed_ones()
     {
         await CreateAsync(Minimal);
         for (var second = 0; second < 50; second++) Keep("backup", Noon.AddSeconds(second), Armed("n1"));
@@ -90,7 +90,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("?output_size_limit=0", null, true)]
     [InlineData("?output_size_limit=100", "0123456789", false)]
     [InlineData("?output_size_limit=x", "0123456789", false)]
-    public async Task Keeps_the_end_of_the_output(string query, string? output, bool truncated)
+    public async Task The_output_size_limit_keeps_the_end_of_the_output(string query, string? output, bool truncated)
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon, Attempt(1, Outcome.Succeeded, "0123456789", ""));
@@ -101,7 +101,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Never_cuts_a_character_in_two()
+    public async Task Truncation_never_splits_a_character()
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon, Attempt(1, Outcome.Succeeded, "aé", ""));
@@ -115,7 +115,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("?_sort=attempt&_order=ASC", "1,2")]
     [InlineData("?_sort=finished_at", "2,1")]
     [InlineData("?_sort=colour", "")]
-    public async Task Sorts_and_does_not_slice(string query, string attempts)
+    public async Task Sorts_executions_and_ignores_paging_parameters(string query, string attempts)
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon, Attempt(1, Outcome.Failed, "", ""), Attempt(2, Outcome.Succeeded, "", ""));
@@ -125,7 +125,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Shows_times_in_the_zone_of_the_job_and_the_zero_time_as_it_is()
+    public async Task Shows_times_in_the_job_time_zone_except_the_zero_time()
     {
         await CreateAsync(Minimal.Replace("{\"name\"", "{\"timezone\":\"Europe/Berlin\",\"name\"", StringComparison.Ordinal));
         Keep("backup", Noon, Running());
@@ -137,7 +137,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Leaves_out_what_has_not_started_or_never_did()
+    public async Task Omits_armed_and_skipped_attempts()
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon,
@@ -152,7 +152,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Theory]
     [InlineData("GET", "/v1/busy")]
     [InlineData("POST", "/v1/busy")]
-    public async Task Lists_what_runs_oldest_first(string method, string path)
+    public async Task Lists_running_executions_oldest_first(string method, string path)
     {
         foreach (var (name, second) in new[] { ("one", 9), ("two", 3) })
         {
@@ -173,7 +173,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Shows_what_has_been_written_by_now()
+    public async Task Shows_the_output_of_a_running_execution_so_far()
     {
         await CreateAsync(Minimal);
         Keep("backup", Noon, Running());
@@ -195,7 +195,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Theory]
     [InlineData("""{"kind":"http","url":"http://127.0.0.1:1/"}""", "one")]
     [InlineData("""{"kind":"shell","command":"curl -i http://127.0.0.1:1/"}""", "HTTP/1.1 200 OK\n\none")]
-    public async Task Shows_of_an_answer_that_still_comes_the_body_alone(string work, string shown)
+    public async Task Shows_only_the_body_of_an_HTTP_response_in_progress(string work, string shown)
     {
         await Host.PutJobAsync("backup", $$"""{"schedule":"@daily","work":{{work}}}""");
         Keep("backup", Noon, Running());
@@ -210,7 +210,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("?days=2", 2)]
     [InlineData("?days=0", 30)]
     [InlineData("?days=x", 30)]
-    public async Task Counts_what_ended_by_day_today_last(string query, int days)
+    public async Task Counts_finished_executions_per_day_with_today_last(string query, int days)
     {
         Client.Charted = chart =>
         {
@@ -223,7 +223,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Deletes_the_history_of_a_job_counts_anew_and_keeps_its_status()
+    public async Task Deleting_the_history_resets_the_counters_and_keeps_the_status()
     {
         await CreateAsync(Minimal.Replace("{\"name\"", "{\"success_count\":7,\"last_error\":\"2026-01-01T00:00:00Z\",\"status\":\"failed\",\"name\"", StringComparison.Ordinal));
         var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
