@@ -35,10 +35,13 @@ public sealed class ChannelsApiSpec : ApiSpec
         Assert.Equal(Meaning(loading.Load().Alerts), Meaning(Effective));
         Assert.Equal((7, TimeSpan.FromHours(2)), (Effective.Policy.Find("a")!.PerHour, Effective.Policy.Find("a")!.Repeat));
 
-        static string Meaning(AlertSettings all) => (all.Policy.Find("a")!, all.Targets["a"]) is var (route, to)
-            ? $"{route.Describe()} {route.Groups} {route.PerHour} {route.Repeat} {all.Zones["a"].Id} {to.Url} {to.Method} {to.Secret} {to.MaxSize} "
-                + $"{to.Headers.Single()} {to.Body!.Fill(name => name)}"
-            : "";
+        static string Meaning(AlertSettings all)
+        {
+            var route = all.Policy.Find("a")!;
+            var to = all.Targets["a"];
+            return $"{route.Describe()} {route.Groups} {route.PerHour} {route.Repeat} {all.Zones["a"].Id} {to.Url} {to.Method} {to.Secret} {to.MaxSize} "
+                + $"{to.Headers.Single()} {to.Body!.Fill(name => name)}";
+        }
     }
 
     [Theory]

@@ -33,7 +33,12 @@ internal sealed record ApiExample(ApiOperation Operation, string Name, string Ta
 
     private static ApiExample Make(ApiOperation operation, string name, List<JsonObject> parameters, (string Name, string Type, byte[] Bytes)? body)
     {
-        var query = parameters.Where(p => (string?)p["in"] == "query").SelectMany(p => (p["example"] as JsonArray ?? new JsonArray(p["example"]!.DeepClone())).Select(value => $"{p["name"]}={Uri.EscapeDataString(value!.ToString())}")).ToList();
+        var query = new List<string>();
+        foreach (var parameter in parameters.Where(p => (string?)p["in"] == "query"))
+        {
+            var values = parameter["example"] as JsonArray ?? new JsonArray(parameter["example"]!.DeepClone());
+            query.AddRange(values.Select(value => $"{parameter["name"]}={Uri.EscapeDataString(value!.ToString())}"));
+        }
         var headers = parameters.Where(p => (string?)p["in"] == "header").ToDictionary(p => (string)p["name"]!, p => p["example"]!.ToString());
         return new ApiExample(operation, name, PathOf(operation) + (query.Count == 0 ? "" : "?" + string.Join('&', query)), headers, body?.Type, body?.Bytes);
     }
