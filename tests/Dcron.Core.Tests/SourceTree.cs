@@ -1,9 +1,9 @@
 namespace Dcron.Core.Tests;
 
-/// <summary>The sources that these tests are of.</summary>
+/// <summary>Enumerates the repository's source files.</summary>
 internal static class SourceTree
 {
-    /// <summary>C# and pages in a folder of it, without what the compiler has made.</summary>
+    /// <summary>C# and Razor files under a repository directory, excluding build output.</summary>
     public static IEnumerable<string> FilesIn(string folder) =>
         Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*", SearchOption.AllDirectories)
             .Where(file => Path.GetExtension(file) is ".cs" or ".razor")

@@ -54,7 +54,7 @@ public sealed class CrontabWriterSpec
 
         Assert.Empty(written.Notes);
         Assert.Equal([Job("b", "@daily"), job], CrontabReader.Read(written.Text, new CrontabOptions(TimeZone: "UTC")).Jobs.Select(read => read.Definition));
-        // Its times are in UTC, whatever the machine has on which it is read.
+        // The exported times are in UTC, regardless of the time zone of the importing machine.
         Assert.Equal([Job("b", "@daily"), job], CrontabReader.Read(written.Text, new CrontabOptions(MachineZone: "Asia/Tokyo")).Jobs.Select(read => read.Definition));
     }
 

@@ -6,10 +6,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>
-/// The rule at clock changes as a table, for people to read: <c>dst-golden.txt</c> beside this file. To write it anew after a change that
-/// is meant, run this spec with DCRON_GOLDEN=write, and read the difference line by line.
-/// </summary>
+/// <summary>Compares due times at clock changes with the readable table in <c>dst-golden.txt</c>. After an intended change, regenerate it by running this spec with DCRON_GOLDEN=write, and review the diff line by line.</summary>
 public sealed class DaylightSavingSpec
 {
     private static readonly string[] Expressions =

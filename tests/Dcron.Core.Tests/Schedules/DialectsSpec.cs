@@ -185,7 +185,7 @@ public sealed partial class DialectsSpec
         }
     }
 
-    /// <summary>The job that a user writes by following the message.</summary>
+    /// <summary>Builds the job that a user would write by following the advice in the message.</summary>
     private static JobDefinition Follow(string message)
     {
         var fields = Advice().Matches(message).Select(field => $"\"{field.Groups["name"].Value.Replace("write", "schedule")}\":\"{field.Groups["value"]}\"");

@@ -1,9 +1,6 @@
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>
-/// The rule at clock changes once more, in the plainest way: walk every minute (or second) of UTC, look at the wall clock, and remember
-/// the latest wall time shown so far. Knows nothing of Cronos or of how the real thing searches.
-/// </summary>
+/// <summary>Reference implementation of the clock change rules, independent of Cronos and the production code. It steps through UTC, reads the wall clock, and tracks the latest wall time so far.</summary>
 internal static class DueTimesByBruteForce
 {
     /// <param name="matches">Whether a wall time satisfies the fields.</param>

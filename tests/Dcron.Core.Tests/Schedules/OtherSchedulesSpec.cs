@@ -42,7 +42,7 @@ public sealed class OtherSchedulesSpec
 
         var due = Chain(schedule, At("2026-02-01T00:00:00Z"), 6);
 
-        // Friday 13 February 2026 is there once.
+        // Friday 13 February 2026 matches both parts but appears once.
         Assert.Equal(["02-06", "02-13", "02-20", "02-27", "03-06", "03-13"], due.Select(time => time.ToString("MM-dd")));
     }
 

@@ -5,7 +5,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>Lines of the kinds that Linux packages ship, and the example that a first run loads.</summary>
+/// <summary>Tests typical crontab lines from Linux packages, and the example crontab for a first run.</summary>
 public sealed class PackagedCrontabsSpec
 {
     private static readonly DateTimeOffset NewYear = DateTimeOffset.Parse("2026-01-01T00:00:00Z");

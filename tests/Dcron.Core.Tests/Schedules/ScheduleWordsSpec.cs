@@ -79,7 +79,7 @@ public sealed class ScheduleWordsSpec
             Gen.Select(day, day, step, (a, b, n) => $"{a}-{b}/{n}"), Gen.Select(day, day, (a, b) => $"{a},{b}"));
         field.Seeded().Sample(weekday =>
         {
-            // A range back from the second Sunday in steps may be never due, and is told as it stands.
+            // A stepped range that wraps around from Sunday (7) may never be due, and is described verbatim.
             if (!ScheduleParser.TryParse($"0 0 * * {weekday}", null, Job, out var schedule, out _)) return;
             var words = ScheduleWords.Of(schedule);
             if (words.StartsWith("on days ", StringComparison.Ordinal)) return;

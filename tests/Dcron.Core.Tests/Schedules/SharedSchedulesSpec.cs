@@ -5,7 +5,7 @@ namespace Dcron.Core.Tests.Schedules;
 
 public sealed class SharedSchedulesSpec
 {
-    // Of several, since a spec beside this one may take the place of one.
+    // Tries several schedules, because a concurrent spec may evict one from the cache.
     [Fact]
     public void Jobs_with_the_same_schedule_have_it_once() =>
         Assert.Contains(Enumerable.Range(0, 5), minute => ReferenceEquals(Read($"{minute} 3 * * *", "a"), Read($"{minute} 3 * * *", "b")));

@@ -2,7 +2,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>The zones that come with Dcron, for Windows, beside those of this system.</summary>
+/// <summary>Compares the time zone data that Dcron bundles for Windows with that of this system.</summary>
 public sealed class TimeZonesSpec
 {
     private static readonly long From = new DateTime(2025, 1, 1).Ticks;
@@ -11,7 +11,7 @@ public sealed class TimeZonesSpec
     public void Knows_every_zone_without_the_system() =>
         Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.CarriedOffsetsOf(id) is null);
 
-    // What this system's database and the carried one say of the future differs where a country has decided anew between the two.
+    // Future offsets differ for any country that changed its rules between the two database versions.
     [Theory]
     [InlineData("Europe/Berlin")]
     [InlineData("Europe/London")]

@@ -72,7 +72,7 @@ public sealed class TrustRulesSpec
         foreach (var node in new[] { A, C }) Report(node, NextName, NextName);
         Assert.Equal(("old", true, "b"), (book.Cluster.Authority, book.Cluster.Next!.Signs, book.Awaited().Single()));
 
-        // It knows both keys, so a third authority is to follow.
+        // The revoked node knows both CA keys, so another rotation must follow.
         Ask(new TrustCommand.Revoke("b"));
         Assert.Equal((Pem.Of([Next.Certificate]), true), (book.Cluster.Authority, book.Cluster.WantsAuthority));
         Assert.Matches("only node", Ask(new TrustCommand.Revoke("a")));

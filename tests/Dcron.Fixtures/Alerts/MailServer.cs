@@ -12,7 +12,7 @@ using SmtpServer.Storage;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A real SMTP server on loopback that wants STARTTLS and a password, knows everybody but <c>gone</c>, and keeps what it gets.</summary>
+/// <summary>A real SMTP server on loopback that requires STARTTLS and a password. It accepts every recipient except <c>gone</c> and keeps the messages.</summary>
 internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFilter, IAsyncDisposable
 {
     public const string Password = "hush-of-the-mail";
@@ -39,10 +39,10 @@ internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFi
 
     public int Port => port;
 
-    /// <summary>The file of its CA certificate.</summary>
+    /// <summary>Path of the server's CA certificate.</summary>
     public string Authority => authority;
 
-    /// <summary>As HOCON.</summary>
+    /// <summary>HOCON settings that point a node at this server.</summary>
     public string Settings => $$"""
         dcron.alerts.smtp {
           host = "127.0.0.1", port = {{port}}, from = "Dcron <dcron@example.org>"
