@@ -8,7 +8,7 @@ namespace Dcron.Core.Tests;
 public sealed class TestConventionsSpec
 {
     [Fact]
-    public void Every_property_is_seeded() => Assert.Empty(
+    public void Every_property_test_is_seeded() => Assert.Empty(
         from file in SourceTree.FilesIn("tests")
         where File.ReadLines(file).Contains("using CsCheck;")
         where Regex.IsMatch(File.ReadAllText(file), @"(?<!\.Seeded\(\))\.Sample\w*\(", RegexOptions.None, Patience)

@@ -41,7 +41,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void Reads_a_user_crontab_with_any_line_ends()
+    public void Reads_a_user_crontab_with_any_line_endings()
     {
         var unix = Read("A=1\n@daily echo hi\n* * * * * date");
         var windows = Read("\uFEFFA=1\r\n@daily echo hi\r\n* * * * * date\r\n");
@@ -71,7 +71,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void Variables_hold_for_the_lines_after_them()
+    public void Variables_apply_to_the_following_lines()
     {
         var import = Read("@daily one\nA=1\nHOME=/srv\nMAILTO=a@b.c, d@e.f\n@daily two\nA=2\nMAILTO=\"\"\n@daily three");
 
@@ -99,7 +99,7 @@ public sealed class CrontabReaderSpec
     [InlineData(@"echo \a", @"echo \a", null)]
     [InlineData("echo a \t ", "echo a", null)]
     [InlineData(@"echo a\ ", @"echo a\ ", null)]
-    public void Percent_is_a_line_of_input_unless_escaped(string raw, string command, string? stdin)
+    public void An_unescaped_percent_sign_starts_a_line_of_standard_input(string raw, string command, string? stdin)
     {
         var work = Work(Assert.Single(Read($"@daily {raw}").Jobs));
         Assert.Equal(command, work.Command);
@@ -114,14 +114,14 @@ public sealed class CrontabReaderSpec
     [InlineData("0 4 13 * *", "0 4 13 * *")]
     [InlineData("0 4 * * 5", "0 4 * * 5")]
     [InlineData("0 4 1-31 6 1", "0 4 1-31 6 * | 0 4 * 6 1")]
-    public void Either_day_will_do_where_cron_says_so(string line, string schedule)
+    public void Restricting_both_day_fields_matches_either_day_as_in_cron(string line, string schedule)
     {
         var job = Assert.Single(Read($"{line} date").Jobs);
         Assert.Equal(schedule, job.Definition.Schedule.Text);
     }
 
     [Fact]
-    public void Both_days_match_on_friday_the_13th_once()
+    public void Friday_the_13th_is_due_once_although_both_day_fields_match()
     {
         var schedule = Read("0 4 13 * 5 date").Jobs[0].Definition.Schedule;
         var due = new List<string>();
@@ -139,7 +139,7 @@ public sealed class CrontabReaderSpec
     [InlineData("0 0 * * fri-sun date", "0 0 * * fri-sun", "is reversed")]
     [InlineData("* * * * * * date", "* * * * *", "seems to have six")]
     [InlineData("* * * * * root date", "* * * * *", "is this a system crontab")]
-    public void Warns_where_something_differs(string line, string schedule, string message)
+    public void Imports_an_unusual_line_with_a_warning(string line, string schedule, string message)
     {
         var import = Read(line);
         Assert.Equal(schedule, Assert.Single(import.Jobs).Definition.Schedule.Text);
@@ -158,7 +158,7 @@ public sealed class CrontabReaderSpec
     [InlineData("25 6 * * * echo 'all 100% done'", "write \\% for a literal %")]
     [InlineData("0 0 30 2 1 /bin/a", "day '30' never occurs in month '2'")]
     [InlineData("0 0 31 2,4 mon /bin/b", "day '31' never occurs in month '2,4'")]
-    public void Names_what_was_probably_meant(string line, string message)
+    public void Warns_about_a_likely_mistake_and_explains_it(string line, string message)
     {
         var import = Read(line);
         Assert.Single(import.Jobs);
@@ -166,7 +166,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void Is_due_on_its_weekday_where_its_day_of_the_month_never_comes() =>
+    public void An_impossible_day_of_month_leaves_only_the_weekday() =>
         Assert.Equal("0 0 * 2 1", Read("0 0 30 2 1 /bin/a").Jobs[0].Definition.Schedule.Text);
 
     [Theory]
@@ -182,7 +182,7 @@ public sealed class CrontabReaderSpec
     [InlineData("0 0 L * * date", "0 0 L * *")]
     [InlineData("5,*/20 * * * * date", "5,*/20 * * * *")]
     [InlineData("09,39 * * JAN-mar 7 date", "09,39 * * JAN-mar 7")]
-    public void Reads_the_schedules_of_other_crons_and_its_own(string line, string schedule)
+    public void Reads_extended_cron_syntax_and_Dcron_schedules(string line, string schedule)
     {
         var import = Read(line);
         Assert.Empty(import.Notes);
@@ -190,7 +190,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void A_random_range_is_fixed_within_its_bounds_by_the_name()
+    public void A_random_range_becomes_a_fixed_value_derived_from_the_name()
     {
         var import = Read(string.Join('\n', Enumerable.Range(0, 100).Select(i => $"10~19 ~5,20~ * * * job{i}")));
 
@@ -226,7 +226,7 @@ public sealed class CrontabReaderSpec
     [InlineData("99 99 99 99 99 date", "'99' is not a valid minute")]
     [InlineData("# dcron: name=NotGood", "is not a valid job name")]
     [InlineData("# dcron: nmae=good", "expected name=NAME")]
-    public void Reports_a_line_that_makes_no_job(string line, string message)
+    public void Reports_an_error_for_an_invalid_line(string line, string message)
     {
         var import = Read($"# first\n{line}\n@daily date");
 
@@ -246,7 +246,7 @@ public sealed class CrontabReaderSpec
     [InlineData("PATH=$PATH:/opt", "expands '$'")]
     [InlineData("SHELL=/bin/bash # marker", "the comment is part of SHELL")]
     [InlineData("TZ=Europe/Berlin", "only passes TZ to commands")]
-    public void Warns_of_variables_that_mean_something_else(string line, string message)
+    public void Warns_about_variables_that_may_not_work_as_expected(string line, string message)
     {
         var import = Read($"{line}\n@daily date");
         Assert.Single(import.Jobs);
@@ -254,7 +254,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void Time_zones_hold_for_the_lines_after_them()
+    public void Time_zones_apply_to_the_following_lines()
     {
         var import = Read("@daily a\nTZ=Asia/Tokyo\n@daily b\nCRON_TZ=America/New_York\n@daily c\nCRON_TZ=\n@daily d", new CrontabOptions(TimeZone: "Europe/Berlin"));
 
@@ -264,7 +264,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void Lines_under_an_unknown_zone_are_not_imported_in_another()
+    public void Lines_under_an_unknown_time_zone_are_not_imported()
     {
         var import = Read("@daily a\nCRON_TZ=Mars/Phobos\n@daily b\n@daily c\nCRON_TZ=UTC\n@daily d");
 
@@ -291,7 +291,7 @@ public sealed class CrontabReaderSpec
     [InlineData("0 0 1 0 1 date", false, CrontabSeverity.Error, "month")]
     [InlineData("@daily da\u0001te", false, CrontabSeverity.Warning, "control character U+0001")]
     [InlineData("@daily date\nA=\u0001\n@daily date\n@daily date", false, CrontabSeverity.Warning, "work.environment.A")]
-    public void A_line_that_cannot_be_used_has_a_note(string text, bool system, CrontabSeverity severity, string message)
+    public void An_unusable_line_gets_a_diagnostic(string text, bool system, CrontabSeverity severity, string message)
     {
         var note = Assert.Single(Read(text, system).Notes);
 
@@ -312,7 +312,7 @@ public sealed class CrontabReaderSpec
     }
 
     [Fact]
-    public void Options_that_cannot_be_used_are_refused()
+    public void Rejects_invalid_options()
     {
         Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(Prefix: "No ")));
         Assert.Throws<ArgumentException>(() => Read("", new CrontabOptions(Prefix: new string('a', 65))));

@@ -29,7 +29,7 @@ public sealed class CrontabWriterSpec
     private static readonly Gen<string> Text = Gen.Frequency((3, Line), (1, Variable)).Array[0, 12].Select(lines => string.Join('\n', lines));
 
     [Fact]
-    public void What_is_read_and_written_reads_back_the_same() =>
+    public void Imported_crontabs_round_trip_through_export() =>
         Text.Seeded().Sample(text =>
         {
             var first = Read(text);
@@ -41,7 +41,7 @@ public sealed class CrontabWriterSpec
         });
 
     [Fact]
-    public void A_job_that_no_crontab_made_reads_back_the_same()
+    public void A_job_not_imported_from_a_crontab_round_trips()
     {
         var job = Job("a", "@daily") with
         {
@@ -59,7 +59,7 @@ public sealed class CrontabWriterSpec
     }
 
     [Fact]
-    public void A_written_crontab_has_only_lines_that_any_cron_knows()
+    public void Exports_only_standard_cron_syntax()
     {
         var jobs = new[] { Job("a", "30 4 * * *"), Job("b", "@every 5s"), Job("c", "H H * * *"), Job("d", "15 30 4 * * *"), Job("e", "@manually"), Job("f", "0 0 L * *"), Job("g", "0 0 13 * 5") };
 
@@ -72,7 +72,7 @@ public sealed class CrontabWriterSpec
     }
 
     [Fact]
-    public void Either_day_becomes_one_line_again()
+    public void A_union_of_day_of_month_and_weekday_exports_as_one_line()
     {
         var written = CrontabWriter.Write([Job("a", "0 4 13 * * | 0 4 * * 5")], system: false);
         Assert.Contains("\n0 4 13 * 5 date\n", written.Text, StringComparison.Ordinal);
@@ -85,11 +85,11 @@ public sealed class CrontabWriterSpec
     [InlineData("0 4 13 * * | 0 4 * * 5 | 0 4 1 * *")]
     [InlineData("0  4 * * *")]
     [InlineData("0/5 * * * *")]
-    public void A_schedule_that_no_line_says_is_a_comment(string schedule) =>
+    public void An_unsupported_schedule_is_exported_as_a_comment(string schedule) =>
         Assert.Equal(CrontabSeverity.Error, Assert.Single(CrontabWriter.Write([Job("a", schedule)], system: false).Notes).Severity);
 
     [Fact]
-    public void Work_that_is_no_command_line_is_a_comment()
+    public void Work_that_does_not_fit_a_crontab_line_becomes_a_comment()
     {
         var job = Job("a", "@daily");
         var jobs = new[]
@@ -112,7 +112,7 @@ public sealed class CrontabWriterSpec
     }
 
     [Fact]
-    public void What_a_line_leaves_out_is_named()
+    public void Warns_about_settings_that_the_exported_line_omits()
     {
         var job = Job("a", "@daily") with
         {
@@ -130,7 +130,7 @@ public sealed class CrontabWriterSpec
     }
 
     [Fact]
-    public void Whatever_a_job_has_besides_its_line_is_named()
+    public void Lists_every_field_that_a_crontab_cannot_express()
     {
         var job = Job("a", "@daily") with
         {
@@ -163,7 +163,7 @@ public sealed class CrontabWriterSpec
     [Theory]
     [InlineData("/srv/a.sh", true, "a: it is paused")]
     [InlineData("***", false, "a: its values are masked")]
-    public void The_variables_of_a_job_that_is_commented_out_reach_no_other_line(string value, bool paused, string note)
+    public void Variables_of_a_commented_out_job_do_not_affect_other_lines(string value, bool paused, string note)
     {
         var written = CrontabWriter.Write([WithVariable("a", "BASH_ENV", value), WithVariable("b", "B", "2")], false, paused ? [JobId.Of("a")] : NoJobs);
 
@@ -174,12 +174,12 @@ public sealed class CrontabWriterSpec
     }
 
     [Fact]
-    public void A_reference_to_a_secret_is_noted() => Assert.Equal(
+    public void Warns_about_a_secret_reference() => Assert.Equal(
         "a: cron passes ${secret:NAME} as text: only Dcron resolves secrets",
         Assert.Single(CrontabWriter.Write([WithVariable("a", "PW", "${secret:db}")], system: false).Notes).Message);
 
     [Fact]
-    public void Variables_that_cannot_be_unset_are_noted()
+    public void Warns_about_variables_that_cannot_be_unset()
     {
         var jobs = new[]
         {

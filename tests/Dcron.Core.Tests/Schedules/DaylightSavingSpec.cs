@@ -17,7 +17,7 @@ public sealed class DaylightSavingSpec
     ];
 
     [Fact]
-    public void Due_times_around_clock_changes_are_those_of_the_table()
+    public void Due_times_around_clock_changes_match_the_golden_file()
     {
         var table = Table();
         var path = GoldenPath();
@@ -47,7 +47,7 @@ public sealed class DaylightSavingSpec
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void The_machine_knows_the_change(string change, int index)
+    public void The_time_zone_database_has_the_expected_transition(string change, int index)
     {
         _ = change;
         var moment = ClockChange.All[index];

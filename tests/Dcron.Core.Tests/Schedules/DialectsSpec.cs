@@ -108,7 +108,7 @@ public sealed partial class DialectsSpec
     [InlineData("Mon *-05~07/1", "systemd", "2027-05-31 00:00:00", "2028-05-29 00:00:00")]
     [InlineData("27-06-01 06:00", "systemd", "2027-06-01 06:00:00", null)]
     [InlineData("2028..2029-01,07-1/10", "systemd", "2028-01-01 00:00:00", "2028-01-11 00:00:00")]
-    public void An_error_names_the_dialect_and_its_translation_means_the_same(string text, string dialect, string first, string? second)
+    public void An_error_names_the_dialect_and_suggests_an_equivalent_schedule(string text, string dialect, string first, string? second)
     {
         var message = ErrorOf(text);
 
@@ -123,7 +123,7 @@ public sealed partial class DialectsSpec
         Assert.Contains(advice, ErrorOf(text, "Europe/Berlin"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_rate_is_said_to_start_elsewhere() => Assert.Contains("The start differs", ErrorOf("rate(7 days)"), StringComparison.Ordinal);
+    public void A_rate_translation_warns_that_the_start_differs() => Assert.Contains("The start differs", ErrorOf("rate(7 days)"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("0 0 0 1 1 ? 2027,2029", "not to '2027,2029'")]

@@ -21,7 +21,7 @@ public sealed class LoadSpreadingSpec
     [InlineData("backup", "H H(1-7) * * *", "01-01 05:34:00")]
     [InlineData("backup", "H(30-59)/10 * * * *", "01-01 00:38:00")]
     [InlineData("report", "H(10-19) H(20-29) 3 H(8-14) * *", "01-11 03:29:13")]
-    public void A_slot_is_the_same_in_every_process(string name, string text, string next) =>
+    public void Hashed_slots_are_stable_across_processes(string name, string text, string next) =>
         Assert.Equal(next, Parse(text, name).Next(NewYear)!.Value.ToString("MM-dd HH:mm:ss"));
 
     [Theory]
@@ -29,7 +29,7 @@ public sealed class LoadSpreadingSpec
     [InlineData("h ~ * * *", "H H * * *")]
     [InlineData("~/15 ~/6 * * *", "H/15 H/6 * * *")]
     [InlineData("~ ~ ~ ~ ~ ~", "H H H H H H")]
-    public void A_tilde_is_another_spelling(string text, string same) =>
+    public void A_tilde_is_an_alias_for_H(string text, string same) =>
         Assert.Equal(Parse(same, "backup").Next(NewYear), Parse(text, "backup").Next(NewYear));
 
     [Theory]
@@ -37,7 +37,7 @@ public sealed class LoadSpreadingSpec
     [InlineData("h(10-17)/3 * * * *", "10 13 16|11 14 17|12 15")]
     [InlineData("H(7-9)/3 * * * *", "7|8|9")]
     [InlineData("5,H(20-21),H(40-41) * * * *", "5 20 40|5 21 41")]
-    public void Names_spread_over_a_whole_range_and_no_further(string text, string slots)
+    public void Hashed_slots_cover_exactly_the_given_range(string text, string slots)
     {
         var found = Enumerable.Range(0, 200).Select(i => Parse(text, $"job-{i}"))
             .Select(schedule => string.Join(' ', Enumerable.Range(0, 60).Where(m => schedule.Next(NewYear.AddMinutes(m - 1)) == NewYear.AddMinutes(m))));
@@ -55,7 +55,7 @@ public sealed class LoadSpreadingSpec
     }
 
     [Fact]
-    public void Words_spread_nothing() => Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").Next(NewYear));
+    public void Macros_are_not_spread_by_job_name() => Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").Next(NewYear));
 
     [Fact]
     public void Names_spread_evenly_over_the_day()

@@ -12,14 +12,14 @@ public sealed class OtherSchedulesSpec
     [InlineData("@every 1s", "2026-01-01T00:00:00.999Z", "2026-01-01T00:00:01Z")]
     [InlineData("@every 7s", "1969-12-31T23:59:58Z", "1970-01-01T00:00:00Z")]
     [InlineData("@every 7s", "1969-12-31T23:59:52.5Z", "1969-12-31T23:59:53Z")]
-    public void Every_is_due_at_multiples_since_1970(string text, string after, string next) =>
+    public void An_interval_is_due_at_multiples_since_the_Unix_epoch(string text, string after, string next) =>
         Assert.Equal(At(next), Parse(text, "Asia/Kathmandu").Next(At(after)));
 
     [Fact]
-    public void Every_ends_with_the_calendar() => Assert.Null(Parse("@every 1000000d").Next(DateTimeOffset.MaxValue));
+    public void An_interval_has_no_due_time_after_the_maximum_date() => Assert.Null(Parse("@every 1000000d").Next(DateTimeOffset.MaxValue));
 
     [Fact]
-    public void At_is_due_once()
+    public void A_one_off_schedule_is_due_once()
     {
         var schedule = Parse("@at 2026-12-24T18:00:00+01:00", "America/New_York");
 
@@ -36,7 +36,7 @@ public sealed class OtherSchedulesSpec
     }
 
     [Fact]
-    public void A_union_is_due_when_any_part_is_and_once_where_several_are()
+    public void A_union_is_due_for_each_part_without_duplicates()
     {
         var schedule = Parse("0 4 13 * * | 0 4 * * 5");
 

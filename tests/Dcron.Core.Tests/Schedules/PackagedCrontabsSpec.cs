@@ -43,7 +43,7 @@ public sealed class PackagedCrontabsSpec
     }
 
     [Fact]
-    public void The_example_shows_something_within_15_seconds()
+    public void The_example_crontab_runs_jobs_within_15_seconds()
     {
         var import = CrontabReader.Read(File.ReadAllText(Example()), new CrontabOptions());
 

@@ -118,7 +118,7 @@ public sealed class ScheduleParserSpec
     [InlineData("../../etc/passwd", "is not an IANA time zone")]
     [InlineData("/etc/localtime", "is not an IANA time zone")]
     [InlineData("Europe/Berlin\0", "is not an IANA time zone")]
-    public void Refuses_a_bad_zone_and_names_the_one_meant(string zone, string message)
+    public void Rejects_an_invalid_time_zone_and_suggests_the_intended_one(string zone, string message)
     {
         Assert.False(ScheduleParser.TryParse("@daily", zone, Backup, out _, out var problems));
 
@@ -140,7 +140,7 @@ public sealed class ScheduleParserSpec
     }
 
     [Fact]
-    public void Survives_every_example_it_gives()
+    public void Every_example_in_an_error_is_a_valid_schedule()
     {
         foreach (var text in new[] { "", "@every", "@every 2w from", "@at", "|", "61 * * * *", "@daily 5" })
         {

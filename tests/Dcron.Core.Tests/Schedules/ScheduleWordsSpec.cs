@@ -60,18 +60,18 @@ public sealed class ScheduleWordsSpec
     [InlineData("@reboot", "when the cluster starts")]
     [InlineData("@at 2026-12-24T18:00:00+01:00", "once, on 24 December 2026 at 17:00:00 UTC")]
     [InlineData("0 4 13 * * | 0 4 * * 5", "on the 13th of the month at 04:00; and on Fridays at 04:00")]
-    public void Says_a_schedule_as_people_do(string text, string words) => Assert.Equal(words, ScheduleWords.Of(ScheduleParser.Parse(text, null, Job)));
+    public void Describes_a_schedule_in_plain_English(string text, string words) => Assert.Equal(words, ScheduleWords.Of(ScheduleParser.Parse(text, null, Job)));
 
     [Theory]
     [InlineData(AfterOn.Success, AfterJoin.All, "after load and clean")]
     [InlineData(AfterOn.Success, AfterJoin.Any, "after load or clean")]
     [InlineData(AfterOn.Failure, AfterJoin.Any, "after a failure of load or clean")]
     [InlineData(AfterOn.Done, AfterJoin.All, "after load and clean, regardless of outcome")]
-    public void Says_after_which_jobs(AfterOn on, AfterJoin join, string words) =>
+    public void Describes_a_dependency_schedule(AfterOn on, AfterJoin join, string words) =>
         Assert.Equal(words, ScheduleWords.Of(new AfterSchedule([JobId.Of("load"), JobId.Of("clean")], on, join)));
 
     [Fact]
-    public void Names_the_days_of_the_week_on_which_a_job_is_due_and_no_others()
+    public void The_description_names_exactly_the_due_weekdays()
     {
         var (day, step) = (Gen.Int[0, 7], Gen.Int[1, 7]);
         var field = Gen.OneOf(
@@ -91,7 +91,7 @@ public sealed class ScheduleWordsSpec
     }
 
     [Fact]
-    public void Names_the_times_at_which_a_job_is_due_and_no_others()
+    public void The_description_names_exactly_the_due_times()
     {
         var number = Gen.Int[0, 23];
         var field = Gen.OneOf(

@@ -7,16 +7,16 @@ public sealed class SharedSchedulesSpec
 {
     // Tries several schedules, because a concurrent spec may evict one from the cache.
     [Fact]
-    public void Jobs_with_the_same_schedule_have_it_once() =>
+    public void Jobs_with_the_same_schedule_share_one_instance() =>
         Assert.Contains(Enumerable.Range(0, 5), minute => ReferenceEquals(Read($"{minute} 3 * * *", "a"), Read($"{minute} 3 * * *", "b")));
 
     [Theory]
     [InlineData("H H * * *")]
     [InlineData("~ ~ * * *")]
-    public void What_depends_on_the_name_is_not_shared(string text) => Assert.NotEqual(First(Read(text, "a")), First(Read(text, "b")));
+    public void Schedules_that_depend_on_the_job_name_are_not_shared(string text) => Assert.NotEqual(First(Read(text, "a")), First(Read(text, "b")));
 
     [Fact]
-    public void A_zone_makes_another_schedule_and_a_wrong_one_stays_wrong()
+    public void The_cache_distinguishes_time_zones_and_never_accepts_an_invalid_one()
     {
         Assert.NotEqual(First(Read("7 3 * * *", "a")), First(Read("7 3 * * *", "a", "Asia/Tokyo")));
         for (var again = 0; again < 2; again++) Assert.Throws<FormatException>(() => Read("7 3 * * *", "a", "Nowhere/Land"));

@@ -8,7 +8,7 @@ public sealed class TimeZonesSpec
     private static readonly long From = new DateTime(2025, 1, 1).Ticks;
 
     [Fact]
-    public void Knows_every_zone_without_the_system() =>
+    public void The_bundled_data_covers_every_time_zone() =>
         Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.CarriedOffsetsOf(id) is null);
 
     // Future offsets differ for any country that changed its rules between the two database versions.
@@ -22,7 +22,7 @@ public sealed class TimeZonesSpec
     [InlineData("Asia/Tokyo")]
     [InlineData("Australia/Lord_Howe")]
     [InlineData("Antarctica/Troll")]
-    public void Has_the_rules_of_the_system(string id)
+    public void The_bundled_rules_match_the_system_rules(string id)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         var (carried, system) = (TimeZones.CarriedOffsetsOf(id)!, TimeZones.SystemOffsetsOf(id)!);
@@ -37,11 +37,11 @@ public sealed class TimeZonesSpec
     [InlineData("W. Europe Standard Time", "Europe/Berlin")]
     [InlineData("GMT Standard Time", "Europe/London")]
     [InlineData("Customized Time", null)]
-    public void Tells_the_name_of_a_zone_of_Windows(string windows, string? iana) => Assert.Equal(iana, TimeZones.OfWindows(windows));
+    public void Maps_Windows_time_zone_names_to_IANA_names(string windows, string? iana) => Assert.Equal(iana, TimeZones.OfWindows(windows));
 
     [Theory]
     [InlineData("europe/berlin")]
     [InlineData("UTC+03:30")]
     [InlineData("W. Europe Standard Time")]
-    public void Takes_no_other_names(string id) => Assert.Null(TimeZones.CarriedOffsetsOf(id));
+    public void Accepts_only_exact_IANA_names(string id) => Assert.Null(TimeZones.CarriedOffsetsOf(id));
 }

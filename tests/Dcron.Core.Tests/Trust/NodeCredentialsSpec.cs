@@ -16,11 +16,11 @@ public sealed class NodeCredentialsSpec
     [InlineData("host1")]
     [InlineData("[fd00::1]")]
     [InlineData("127.0.0.1")]
-    public void Tell_who_a_peer_of_the_cluster_is(string host) =>
+    public void Identifies_a_peer_of_the_same_cluster(string host) =>
         Assert.Equal(new NodeIdentity("c1", "Worker_1.eu", ["executor"]), NodeCredentials.Of(Worker, Cluster).Check(Worker, [], host, Now).Identity);
 
     [Fact]
-    public void Say_why_they_refuse_one()
+    public void Explains_why_a_certificate_is_rejected()
     {
         Assert.Matches("no certificate", Refusal(Cluster, null));
         Assert.Matches("an untrusted CA", Refusal(Cluster, Issue(CertificateAuthority.Create("Ours", Now), "a", "api")));
@@ -32,7 +32,7 @@ public sealed class NodeCredentialsSpec
     }
 
     [Fact]
-    public void Refuse_every_certificate_of_a_revoked_key()
+    public void Rejects_every_certificate_of_a_revoked_key()
     {
         var revoked = Cluster with { Nodes = [Listed with { RevokedAt = Now }] };
         var renewed = Ours.Issue(Worker.PublicKey, NodeIdentity.Of(Worker)!, [], Now.AddHours(1), CertificateAuthority.Lifetime);
@@ -42,7 +42,7 @@ public sealed class NodeCredentialsSpec
     }
 
     [Fact]
-    public void Believe_the_listed_nodes_alone_while_the_authority_is_replaced()
+    public void Trusts_only_known_nodes_during_a_CA_rotation()
     {
         var (rolling, unlisted) = (Cluster with { WantsAuthority = true }, Issue(Ours, "new", "scheduler"));
         var promoted = Ours.Issue(Worker.PublicKey, new NodeIdentity("c1", Listed.Name, ["scheduler"]), [], Now, CertificateAuthority.Lifetime);
@@ -53,7 +53,7 @@ public sealed class NodeCredentialsSpec
     }
 
     [Fact]
-    public void Keep_the_connection_of_a_listed_node_when_its_authority_goes()
+    public void Keeps_a_known_nodes_connection_when_its_CA_is_retired()
     {
         var after = Cluster with { Authority = Pem.Of([Ours.Successor("Next", Now).Certificate]) };
 
@@ -63,7 +63,7 @@ public sealed class NodeCredentialsSpec
     }
 
     [Fact]
-    public void A_fingerprint_knows_the_nodes_of_eight_later_authorities()
+    public void A_CA_fingerprint_accepts_nodes_of_up_to_eight_successor_CAs()
     {
         List<CertificateAuthority> line = [Ours];
         while (line.Count < 10) line.Add(CertificateAuthority.FromPem(line[^1].Successor("Next", Now).ToPem()));
@@ -75,7 +75,7 @@ public sealed class NodeCredentialsSpec
     }
 
     [Fact]
-    public void A_fingerprint_knows_no_certificate_that_only_carries_its_authority()
+    public void A_CA_fingerprint_rejects_a_foreign_certificate_that_merely_bundles_the_CA()
     {
         var stranger = CertificateAuthority.FromPem(CertificateAuthority.Create("Ours", Now).ToPem() + Pem.Of([Ours.Certificate]));
 
@@ -86,10 +86,10 @@ public sealed class NodeCredentialsSpec
     [InlineData(-2, true)]
     [InlineData(59, false)]
     [InlineData(61, true)]
-    public void A_certificate_is_due_in_its_last_third(int day, bool due) => Assert.Equal(due, CertificateAuthority.IsDue(Worker, Now.AddDays(day)));
+    public void A_certificate_is_due_for_renewal_in_its_last_third(int day, bool due) => Assert.Equal(due, CertificateAuthority.IsDue(Worker, Now.AddDays(day)));
 
     [Fact]
-    public void What_is_sealed_for_a_key_opens_with_no_other()
+    public void Data_sealed_for_one_key_cannot_be_opened_with_another()
     {
         using ECDsa own = CertificateAuthority.NewKey(), other = CertificateAuthority.NewKey();
         var closed = NodeKeys.Seal("the authority", NodeKeys.Of(own));

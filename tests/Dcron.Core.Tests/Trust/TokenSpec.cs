@@ -7,7 +7,7 @@ public sealed class TokenSpec
     private static readonly Token One = Token.New(Token.Join, Fingerprints.Of("an authority"u8));
 
     [Fact]
-    public void Is_one_word_that_reads_back_with_or_without_an_authority() => Assert.All([One, Token.New("api", fingerprint: null)], token =>
+    public void Round_trips_as_one_word_with_or_without_a_CA_fingerprint() => Assert.All([One, Token.New("api", fingerprint: null)], token =>
     {
         Assert.Matches("^dcron_[a-z]+_[0-9A-Za-z]{72}$", token.Text);
         Assert.True(Token.TryParse($" {token.Text}\r\n", out var read, out _));
@@ -15,7 +15,7 @@ public sealed class TokenSpec
     });
 
     [Fact]
-    public void Is_known_as_cut_or_damaged_wherever_that_happens()
+    public void Detects_truncation_or_corruption_at_any_position()
     {
         var text = One.Text;
         for (var at = Token.Prefix.Length; at < text.Length; at++)
@@ -27,7 +27,7 @@ public sealed class TokenSpec
     }
 
     [Fact]
-    public void Matches_its_own_hash_alone_and_shows_no_secret()
+    public void Matches_only_its_own_hash_and_never_prints_the_secret()
     {
         Assert.True(One.Matches(One.Hash));
         Assert.False(Token.New(Token.Join, null).Matches(One.Hash));

@@ -18,7 +18,7 @@ public sealed class TrustRulesSpec
     private TrustContext context = new(Now, ["a"], SharesStore: true);
 
     [Fact]
-    public void An_invitation_lets_one_key_in_as_often_as_it_asks_until_it_expires()
+    public void An_invitation_admits_one_key_idempotently_until_it_expires()
     {
         Assert.Matches("Unknown invitation", Ask(new TrustCommand.Admit("id", "guessed", New, Replace: false)));
         Assert.Matches("not scheduler", Admit(New with { Roles = NodeRoles.All }));
@@ -32,7 +32,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void A_name_is_taken_over_only_on_request_from_no_member_and_within_the_invitation()
+    public void Replacing_a_node_needs_the_flag_a_non_member_and_invited_roles()
     {
         Assert.Matches("a current member", Admit(New with { Name = "a" }, replace: true));
         Assert.Matches("its scheduler role", Admit(New with { Name = "b" }, replace: true));
@@ -42,7 +42,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void A_revoked_key_comes_back_neither_by_an_invitation_nor_by_a_report()
+    public void Neither_an_invitation_nor_a_report_restores_a_revoked_key()
     {
         Ask(new TrustCommand.Revoke("c"));
         Report(C, "old", "old");
@@ -53,7 +53,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void A_report_takes_no_name_from_another_key()
+    public void A_report_cannot_claim_the_name_of_another_key()
     {
         Report(B with { Key = "another" }, "old", "old");
 
@@ -61,7 +61,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void A_new_authority_takes_each_step_when_every_node_has_taken_the_last()
+    public void A_CA_rotation_advances_only_when_every_node_has_caught_up()
     {
         Ask(new TrustCommand.Rotate());
         Propose(book.Cluster.Version);
@@ -79,7 +79,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void No_authority_is_taken_that_was_sealed_for_a_node_revoked_since()
+    public void Ignores_a_proposed_CA_sealed_for_a_since_revoked_node()
     {
         Ask(new TrustCommand.Rotate());
         var before = book.Cluster.Version;
@@ -93,7 +93,7 @@ public sealed class TrustRulesSpec
     [InlineData("c", 1)]
     [InlineData("b", 0)]
     [InlineData(null, 0)]
-    public void Unused_invitations_go_with_a_node_that_could_make_them_and_with_the_authority(string? revoked, int left)
+    public void Revoking_a_scheduler_node_or_rotating_the_CA_deletes_unused_invitations(string? revoked, int left)
     {
         Assert.Matches("at most 30 days", Ask(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
         Ask(revoked is null ? new TrustCommand.Rotate() : new TrustCommand.Revoke(revoked));
@@ -102,7 +102,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void A_scheduler_node_that_is_replaced_takes_the_authority_along()
+    public void Replacing_a_scheduler_node_triggers_a_CA_rotation()
     {
         Ask(new TrustCommand.Invite("all", "hash", [], TimeSpan.FromHours(1)));
 
