@@ -4,12 +4,12 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>One call of <c>dcron</c> inside the test, as a script makes it: no terminal anywhere.</summary>
+/// <summary>An in-process run of <c>dcron</c> without a terminal, as in a script.</summary>
 internal sealed record CliRun(int ExitCode, string Out, string Error)
 {
     public string[] ErrorLines => Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <param name="change">What is otherwise about the surroundings, such as a person who answers.</param>
+    /// <param name="change">Customizes the terminal, for example to simulate an interactive user.</param>
     public static async Task<CliRun> OfAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
     {
         var (output, error) = (Writer(), Writer());
@@ -32,7 +32,7 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     public static Func<Terminal, Terminal> WithConfigIn(string folder, params (string Name, string Value)[] variables) =>
         With([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
 
-    /// <summary>Variables besides those that the run has.</summary>
+    /// <summary>Adds environment variables to the run.</summary>
     public static Func<Terminal, Terminal> With(params (string Name, string Value)[] variables) => terminal => terminal with
     {
         Variable = name => variables.Where(v => v.Name == name).Select(v => v.Value).FirstOrDefault() ?? terminal.Variable(name),

@@ -10,7 +10,7 @@ namespace Dcron.Fixtures;
 
 internal sealed record SeenSpan(string Node, string Name, string Trace, string Id, string Parent, bool Failed, Dictionary<string, string> Tags);
 
-/// <summary>Takes OTLP on loopback, by HTTP and by gRPC, from whoever sends <see cref="Header"/>. All else is answered by 503.</summary>
+/// <summary>An OTLP collector on loopback, for HTTP and gRPC. Requests without <see cref="Header"/> or for other paths get 503.</summary>
 internal sealed class Collector : IAsyncDisposable
 {
     public const string Header = "x-key=open-sesame";
@@ -42,10 +42,10 @@ internal sealed class Collector : IAsyncDisposable
 
     public ConcurrentQueue<(string Node, string Severity, string Body)> Logs { get; } = [];
 
-    /// <summary>Every request as it came.</summary>
+    /// <summary>The raw body of every accepted request.</summary>
     public ConcurrentQueue<string> Bodies { get; } = [];
 
-    /// <summary>The statuses for the next requests, which are not accepted.</summary>
+    /// <summary>Status codes with which to reject the next requests.</summary>
     public ConcurrentQueue<int> Refusals { get; } = [];
 
     public Task StartAsync() => app.StartAsync();
@@ -81,7 +81,7 @@ internal sealed class Collector : IAsyncDisposable
         await http.Request.Body.CopyToAsync(body);
         Bodies.Enqueue(Encoding.UTF8.GetString(body.ToArray()));
         var isGrpc = http.Request.ContentType == "application/grpc";
-        // All three signals are resources, each with scopes, each with items.
+        // Traces, metrics and logs share one structure: resources contain scopes, which contain items.
         foreach (var resource in new Proto(body.ToArray()[(isGrpc ? GrpcPrefix : 0)..]).All(1))
         {
             var node = TagsOf(resource.One(1).All(1))["service.instance.id"];

@@ -10,7 +10,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Dcron.Fixtures;
 
-/// <summary>How a container is started, with a folder in place of its root.</summary>
+/// <summary>A container's arguments and environment, with a local directory as its root file system.</summary>
 internal sealed record Container(string[] Args, Dictionary<string, string> Variables)
 {
     public async Task<NodeConfig> LoadAsync(params string[] settings)
@@ -21,7 +21,7 @@ internal sealed record Container(string[] Args, Dictionary<string, string> Varia
     }
 }
 
-/// <summary>A copy of a folder of <c>packaging</c>, and what a kubelet or Compose makes of it.</summary>
+/// <summary>Copies a deployment from <c>packaging</c> and simulates how a kubelet or Compose starts its containers.</summary>
 internal sealed class Deployment : IDisposable
 {
     private static readonly Lazy<List<object>> Manifests = new(ReadManifests);
@@ -38,7 +38,7 @@ internal sealed class Deployment : IDisposable
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-containers-").FullName;
 
-    /// <summary>What people put into the secret dcron-store.</summary>
+    /// <summary>The connection string that users put in the secret dcron-store.</summary>
     public string Store { get; set; } = "Host=127.0.0.1;Database=dcron";
 
     public static IEnumerable<T> All<T>() => Manifests.Value.OfType<T>();
@@ -112,7 +112,7 @@ internal sealed class Deployment : IDisposable
     {
         var stream = new YamlStream();
         stream.Load(new StringReader(Page.Of($"packaging/{file}").Text));
-        // In the order of the file, so that what is merged has had its own merge.
+        // Resolve merge keys in file order, so that a merged mapping is already resolved itself.
         foreach (var map in stream.Documents[0].AllNodes.OfType<YamlMappingNode>().ToList())
         {
             if (!map.Children.Remove("<<", out var merged)) continue;
@@ -131,7 +131,7 @@ internal sealed class Deployment : IDisposable
             File.WriteAllText(root + to, Rooted(File.ReadAllText(PathOf(from))));
         }
 
-        // As the image has it.
+        // The container image sets this default.
         variables.TryAdd("DCRON__DATA_DIR", $"{root}/var/lib/dcron");
         return new Container([.. args.Select(Rooted)], variables.ToDictionary(variable => variable.Key, variable => Rooted(variable.Value)));
 

@@ -9,12 +9,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A server that answers as the test says, and remembers what it was asked.</summary>
+/// <summary>An HTTP server that returns scripted responses and records the requests.</summary>
 internal sealed class FakeServer : IAsyncDisposable
 {
     private readonly WebApplication app;
 
-    // The words of the present call that it has not looked up yet.
+    // Arguments of the current CLI call that have not yet been looked up as job names.
     private HashSet<string> names = [];
 
     private FakeServer(WebApplication app) => this.app = app;
@@ -26,10 +26,10 @@ internal sealed class FakeServer : IAsyncDisposable
     /// <summary>The headers of the last request.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; private set; } = new Dictionary<string, string>();
 
-    /// <summary>The <c>ETag</c> of every answer.</summary>
+    /// <summary>The <c>ETag</c> header of every response.</summary>
     public string? Tag { get; set; }
 
-    /// <summary>The <c>X-Dcron-Note</c>s of every answer.</summary>
+    /// <summary>The <c>X-Dcron-Note</c> headers of every response.</summary>
     public string[] Notes { get; set; } = [];
 
     public static async Task<FakeServer> StartAsync(Func<string, (int Status, string Body)> answer)
@@ -71,6 +71,6 @@ internal sealed class FakeServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => this.app.DisposeAsync();
 
-    // A command first asks whether each job has the very name that was typed. Here it always has, and the question is not recorded.
+    // A command first checks that a job with the exact name exists. That lookup always succeeds here and is not recorded.
     private bool IsNameLookup(string request) => request.Split('/') is ["GET ", .., "api", "jobs", var name] && names.Remove(name);
 }

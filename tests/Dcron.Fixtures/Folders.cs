@@ -1,9 +1,9 @@
 namespace Dcron.Fixtures;
 
-/// <summary>Folders of processes that a test has ended.</summary>
+/// <summary>Cleans up the directories of processes that a test has stopped.</summary>
 internal static class Folders
 {
-    /// <summary>Deletes a folder with all that is in it, also where what a killed node had started still writes into it.</summary>
+    /// <summary>Deletes a directory recursively, and retries while children of a killed node still write to it.</summary>
     public static Task DeleteAsync(string folder) => Until.TrueAsync($"{folder} is deleted", () =>
     {
         if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);

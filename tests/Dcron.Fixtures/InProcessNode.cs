@@ -18,7 +18,7 @@ namespace Dcron.Fixtures;
 /// <summary>A node inside the test's process, where its code is already compiled. It starts commands itself, without a shim.</summary>
 internal sealed class InProcessNode : INodeRun
 {
-    // It cannot be killed, so a test would otherwise end by waiting for its commands.
+    // This node cannot be killed, so a test would otherwise wait for its commands at shutdown.
     private const string DrainsBriefly = "dcron.node.drain-timeout=100ms";
 
     private readonly CancellationTokenSource stop = new();
@@ -27,7 +27,7 @@ internal sealed class InProcessNode : INodeRun
     private NodeLifecycle? lifecycle;
     private Reloader? reloader;
 
-    /// <param name="load">Reads the configuration again; null: it never changes.</param>
+    /// <param name="load">Reloads the configuration. Null if it never changes.</param>
     public InProcessNode(NodeConfig config, Func<NodeConfig>? load = null) => ended = Task.Run(() => RunAsync(config, load ?? (() => config)));
 
     public bool HasEnded => ended.IsCompleted;
@@ -38,18 +38,18 @@ internal sealed class InProcessNode : INodeRun
 
     public IServiceProvider Services => lifecycle?.Services ?? throw new InvalidOperationException($"The node has no host yet:\n{Said}");
 
-    /// <summary>For <see cref="TestNode"/>.</summary>
+    /// <summary>Starts a node from the command line that <see cref="TestNode"/> builds.</summary>
     public static INodeRun Of(Command command)
     {
         var options = command.Arguments.SkipWhile(word => word != TestNode.Program).Skip(1).Chunk(2).ToLookup(option => option[0], option => option[1]);
         return new InProcessNode(NodeConfig.Load([.. options["--config"]], [DrainsBriefly, .. options["--set"]], new Hashtable()));
     }
 
-    /// <summary>Ends the scheduler's actor. Its successor recovers from the journal, in a new term.</summary>
+    /// <summary>Stops the scheduler actor. Its successor recovers from the journal in a new term.</summary>
     public static void StrikeScheduler(TestNode node) =>
         ((InProcessNode)node.Run).Services.GetRequiredService<ActorSystem>().ActorSelection("/user/scheduler/*/actor").Tell(PoisonPill.Instance);
 
-    /// <summary>As SIGHUP does.</summary>
+    /// <summary>Reloads the configuration, as SIGHUP does.</summary>
     public void Reload() => reloader!.Reload();
 
     public async Task UntilReadyAsync()

@@ -48,14 +48,14 @@ internal sealed class Loading : IDisposable
         return this;
     }
 
-    /// <summary>Null: this machine.</summary>
+    /// <summary>Null to use this machine's identity.</summary>
     public HostIdentity? Host { get; set; }
 
     public NodeConfig Load() => NodeConfig.Load(files, this.options, environment, Host);
 
     public NodeConfig LoadOrFallBack() => NodeConfig.LoadOrFallBack(files, [.. this.options], environment, Host);
 
-    /// <summary>What is wrong, one line each.</summary>
+    /// <summary>Asserts that loading fails, and returns one line per problem.</summary>
     public string[] Problems() => [.. Assert.Throws<ConfigException>(Load).Problems.Select(p => p.ToString())];
 
     public void Dispose() => Directory.Delete(folder, recursive: true);

@@ -3,24 +3,24 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A page in Markdown: those under docs/, and each README.md.</summary>
-/// <param name="Path">From the root of the repository.</param>
+/// <summary>A Markdown page of the repository: a page under docs/ or a README.md.</summary>
+/// <param name="Path">Relative to the repository root.</param>
 internal sealed partial record Page(string Path, string Text)
 {
     public static readonly ImmutableArray<Page> All =
         [Of("README.md"), .. ((string[])["docs", "src", "tests"]).SelectMany(folder => Files(folder, "*.md")).Select(Of)];
 
-    /// <summary>What stands in fences, with the language that they name.</summary>
+    /// <summary>The fenced code blocks and their languages.</summary>
     public IEnumerable<(string Language, string Text)> Blocks =>
         Fenced().Matches(Text).Select(block => (block.Groups["language"].Value, block.Groups["text"].Value));
 
-    /// <summary>All that stands in no fence.</summary>
+    /// <summary>The text outside fenced code blocks.</summary>
     public string Prose => Fenced().Replace(Text, "");
 
-    /// <summary>What stands between backticks in the prose.</summary>
+    /// <summary>The inline code spans in the prose.</summary>
     public IEnumerable<string> Codes => Code().Matches(Prose).Select(code => code.Groups["text"].Value.Replace("\\|", "|", StringComparison.Ordinal));
 
-    /// <summary>Where links into the page may lead, as GitHub names its headings.</summary>
+    /// <summary>The heading anchors, as GitHub generates them.</summary>
     public IEnumerable<string> Anchors
     {
         get
@@ -36,19 +36,19 @@ internal sealed partial record Page(string Path, string Text)
         }
     }
 
-    /// <summary>Where its links and images lead, code left out.</summary>
+    /// <summary>The targets of links and images outside code.</summary>
     public IEnumerable<string> Targets => Link().Matches(Code().Replace(Prose, "")).Select(link => link.Groups["target"].Value);
 
     public static Page Of(string path) => new(path, File.ReadAllText(System.IO.Path.Combine(Repository.Root, path)));
 
-    /// <summary>Files below a folder, from the root of the repository; without what a build makes.</summary>
+    /// <summary>Repository-relative paths of the matching files under a directory, excluding build output.</summary>
     public static IEnumerable<string> Files(string folder, string pattern) =>
         from file in Directory.EnumerateFiles(System.IO.Path.Combine(Repository.Root, folder), pattern, SearchOption.AllDirectories)
         let path = System.IO.Path.GetRelativePath(Repository.Root, file).Replace('\\', '/')
         where !path.Split('/').Any(part => part is "bin" or "obj")
         select path;
 
-    /// <summary>Fails with all that was found to be wrong.</summary>
+    /// <summary>Fails with a list of the problems, if there are any.</summary>
     public static void AssertNone(IEnumerable<string> wrong)
     {
         var found = string.Join("\n", wrong);

@@ -4,7 +4,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A company's authority for people: a root, and an intermediate one that signs.</summary>
+/// <summary>A company CA for user certificates, with a root and a signing intermediate.</summary>
 public sealed class PeopleAuthority
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A message of Protocol Buffers, by the numbers of its fields.</summary>
+/// <summary>Reads a Protocol Buffers message by field number, without a schema.</summary>
 internal sealed class Proto(byte[] bytes)
 {
     public IEnumerable<Proto> All(int field) => Values(field).Cast<ByteString>().Select(value => new Proto(value.ToByteArray()));

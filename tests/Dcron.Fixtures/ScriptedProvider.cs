@@ -31,10 +31,10 @@ internal sealed class ScriptedProvider : IAsyncDisposable
 
     public string AccessToken { get; set; } = "opaque";
 
-    /// <summary>Null: the endpoint answers 401.</summary>
+    /// <summary>Null makes the endpoint return 401.</summary>
     public string? UserInfo { get; set; }
 
-    /// <summary>Requests for the keys wait for this, and fail if it is false.</summary>
+    /// <summary>Key requests wait for this task, and fail if its result is false.</summary>
     public Task<bool> KeysAvailable { get; set; } = Task.FromResult(true);
 
     public int KeyRequests => Volatile.Read(ref keyRequests);
@@ -43,7 +43,7 @@ internal sealed class ScriptedProvider : IAsyncDisposable
 
     public Task StartAsync() => app.StartAsync();
 
-    /// <summary>Withdraws the key and signs with a new one at once.</summary>
+    /// <summary>Replaces the signing key immediately, and stops publishing the old one.</summary>
     public void RotateKey()
     {
         key.GenerateKey(ECCurve.NamedCurves.nistP256);

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The queries of the dashboard and of the alert rules, each with the texts that name its labels.</summary>
+/// <summary>The PromQL queries of the dashboard and the alert rules, each with the template text that references its labels.</summary>
 internal static class ShippedQueries
 {
     private static readonly string[] OfPrometheus = ["job", "instance"];
@@ -27,7 +27,7 @@ internal static class ShippedQueries
         ];
     }
 
-    /// <summary>The metrics, labels and values of labels that a query names, and that this answer of <c>/metrics</c> has not.</summary>
+    /// <summary>Returns the metrics, labels and label values that a query uses but the <c>/metrics</c> response lacks.</summary>
     public static IEnumerable<string> Lacking(string scraped, string query, string texts)
     {
         const string grouping = @"\b(?:by|on) \(([^)]*)\)";

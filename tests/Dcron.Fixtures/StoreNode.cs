@@ -19,7 +19,7 @@ using Serilog.Events;
 
 namespace Dcron.Fixtures;
 
-/// <summary>As much of a scheduler node as runs a real etcd: a data folder, settings, a log, and one client that lasts from start to stop.</summary>
+/// <summary>The part of a scheduler node that runs a real etcd: a data directory, settings, a log, and one client that lives from start to stop.</summary>
 internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 {
     private static readonly ConcurrentDictionary<string, bool> Revoked = new();
@@ -51,7 +51,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public string Log => string.Join('\n', log);
 
-    /// <summary>Of this node's calendar; etcd has the machine's.</summary>
+    /// <summary>Offset of this node's clock. etcd still uses the machine's clock.</summary>
     public TimeSpan Ahead { get; set; }
 
     public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + Ahead;
@@ -62,7 +62,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public void MoveToOtherPorts() => Options = [.. Options, .. NewPorts()];
 
-    /// <summary>Its etcd is after a few writes as another is after ten thousand: what it knows of members comes from a snapshot.</summary>
+    /// <summary>Makes etcd take a snapshot after a few writes instead of ten thousand, so that its membership comes from a snapshot.</summary>
     public void AgeFast()
     {
         var program = Path.Combine(DataDir, "etcd");
@@ -71,7 +71,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
         Options = [.. Options, $"dcron.store.etcd.program={program}"];
     }
 
-    /// <param name="other">Null: it founds the store.</param>
+    /// <param name="other">An existing member, or null to create a new store.</param>
     public async Task<string> JoinAsync(StoreNode? other)
     {
         var grant = other is null ? StoreSetup.Found() : StoreSetup.GrantOf(other.Config.Storage)!;
@@ -105,7 +105,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public Task SaysAsync(string words) => UntilAsync(words, () => Settings.Known.Report?.Text.Contains(words, StringComparison.Ordinal) == true);
 
-    /// <summary>Each member that is named has noted its node's key, and so can be revoked.</summary>
+    /// <summary>Waits until every member responds and has registered its node's key, which revocation requires.</summary>
     public async Task UntilAllAreNotedAsync()
     {
         using var admin = new EtcdAdmin(Settings);

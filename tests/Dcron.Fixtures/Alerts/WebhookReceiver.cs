@@ -4,7 +4,7 @@ using System.Net;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Takes what is posted to it on loopback.</summary>
+/// <summary>Records the webhook requests that it receives on loopback.</summary>
 internal sealed class WebhookReceiver : IDisposable
 {
     private readonly HttpListener listener = new();
@@ -19,13 +19,13 @@ internal sealed class WebhookReceiver : IDisposable
 
     public string Address { get; }
 
-    /// <summary>The status for the next post; 200 where there is none.</summary>
+    /// <summary>Status codes for the next requests. The default is 200.</summary>
     public ConcurrentQueue<int> Answers { get; } = [];
 
-    /// <summary>With the header <c>X-From</c> before each.</summary>
+    /// <summary>The bodies of accepted requests, each prefixed with its <c>X-From</c> header.</summary>
     public ConcurrentQueue<string> Taken { get; } = [];
 
-    /// <summary>Of the last request.</summary>
+    /// <summary>The headers of the last request.</summary>
     public NameValueCollection Headers { get; private set; } = [];
 
     public void Dispose() => listener.Close();

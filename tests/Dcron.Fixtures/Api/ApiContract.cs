@@ -8,10 +8,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// The API's document as the judge of what the API answers. Stricter than the document is to clients: a member that is not described is a
-/// fault here.
-/// </summary>
+/// <summary>Validates API responses against the OpenAPI document. Unlike a client, it also rejects undocumented properties.</summary>
 internal sealed class ApiContract
 {
     private const string Id = "https://dcron.test/api";
@@ -32,7 +29,7 @@ internal sealed class ApiContract
         foreach (var operation in Operations)
             foreach (var (name, schema) in operation.Schemas()) schemas[name] = Closed(schema, used: true);
 
-        // The names of schemas stand where JSON schema has them; the document's own place for them is OpenAPI's.
+        // JSON Schema keeps named schemas under $defs, whereas OpenAPI keeps them under components/schemas.
         var text = new JsonObject { ["$schema"] = "https://json-schema.org/draft/2020-12/schema", ["$id"] = Id, ["$defs"] = schemas }.ToJsonString().Replace("#/components/schemas/", "#/$defs/", StringComparison.Ordinal);
         JsonSchema.FromText(text);
     }
@@ -41,26 +38,26 @@ internal sealed class ApiContract
 
     public IReadOnlyList<ApiOperation> Operations { get; }
 
-    /// <summary>That of any host: they are all the same.</summary>
+    /// <summary>Returns a shared instance, because all hosts have the same document.</summary>
     public static ApiContract Of(EndpointDataSource endpoints)
     {
         lock (Gate) return known ??= new ApiContract(JsonNode.Parse(ApiDocument.Write(endpoints.Endpoints, prefix: ""))!.AsObject());
     }
 
-    /// <summary>Asserts that an answer is one that the document tells of.</summary>
+    /// <summary>Asserts that the response matches the OpenAPI document.</summary>
     public void Check(HttpMethod method, string path, Answer answer)
     {
         if (Operations.FirstOrDefault(o => o.Method == method.Method && o.Matches(path)) is not { } operation) return;
         var type = answer.ContentType?.Split(';')[0];
-        // Kestrel refuses by a status alone what it cannot read.
+        // Kestrel rejects a malformed request with a status code and no body.
         if (type is null && answer.Status >= 400) return;
         Assert.True(operation.Answers(answer.Status, type), $"{method} {path} answered {answer.Status} as '{type}', which its description does not tell of: {answer.Text}");
         foreach (var value in Values(type, answer.Text))
             if (Wrong(operation.SchemaOf(answer.Status, type!), value) is { } wrong) Assert.Fail($"{method} {path} answered {answer.Status} otherwise than described: {wrong}\n{value}");
     }
 
-    /// <summary>What is wrong with a value; null: it is as the schema says.</summary>
-    /// <param name="schema">The name of a schema, or of one of an operation.</param>
+    /// <summary>Returns the validation errors, or null if the value matches the schema.</summary>
+    /// <param name="schema">The name of a component schema or an operation's schema.</param>
     public string? Wrong(string schema, JsonElement value)
     {
         var result = judges.GetOrAdd(schema, name => JsonSchema.FromText($$"""{"$ref": "{{Id}}#/$defs/{{name}}"}""")).Evaluate(value, Options);
@@ -76,7 +73,7 @@ internal sealed class ApiContract
         _ => [],
     };
 
-    // Where a schema is used, and not only part of another, no member may be left that it does not describe.
+    // Applies only where a schema describes a whole value, and not where it is part of an allOf, anyOf or oneOf.
     private static JsonNode Closed(JsonNode schema, bool used)
     {
         if (schema is not JsonObject from) return schema.DeepClone();
@@ -97,7 +94,7 @@ internal sealed class ApiContract
     }
 }
 
-/// <summary>One method of one path.</summary>
+/// <summary>An OpenAPI operation: an HTTP method and a path.</summary>
 internal sealed record ApiOperation(string Method, string Path, JsonObject Node)
 {
     private readonly Regex pattern = new("^" + Regex.Replace(Regex.Escape(Path), @"\\\{\w+}", "[^/]+", RegexOptions.None, TimeSpan.FromSeconds(1)) + "/?$", RegexOptions.None, TimeSpan.FromSeconds(1));
@@ -106,7 +103,7 @@ internal sealed record ApiOperation(string Method, string Path, JsonObject Node)
 
     public IEnumerable<JsonObject> Parameters => Node["parameters"]?.AsArray().Select(p => p!.AsObject()) ?? [];
 
-    /// <summary>The types that a body may have, each with its schema and examples.</summary>
+    /// <summary>The request body's content types, each with its schema and examples.</summary>
     public IEnumerable<KeyValuePair<string, JsonNode?>> Bodies => Node["requestBody"]?["content"]?.AsObject() ?? [];
 
     public bool Matches(string path) => this.pattern.IsMatch(path);
@@ -123,6 +120,6 @@ internal sealed record ApiOperation(string Method, string Path, JsonObject Node)
 
     public override string ToString() => $"{Method} {Path}";
 
-    // It stands in an address.
+    // The name is part of a URI, so only the letters of the content type are kept.
     private string Named(string part, string type) => $"{Id}-{part}-{string.Concat(type.Where(char.IsLetter))}";
 }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The API on a real Kestrel on a free port of loopback, over a <see cref="FakeClient"/>.</summary>
+/// <summary>Hosts the API in Kestrel on a free loopback port, backed by a <see cref="FakeClient"/>.</summary>
 internal sealed class ApiHost : IAsyncDisposable
 {
     private readonly ApiServer server;
@@ -24,7 +24,7 @@ internal sealed class ApiHost : IAsyncDisposable
 
     public IServiceProvider Services => this.server.Services;
 
-    /// <summary>Every answer is held against it.</summary>
+    /// <summary>Every response is validated against this contract.</summary>
     public ApiContract Contract => ApiContract.Of(Services.GetRequiredService<EndpointDataSource>());
 
     public static async Task<ApiHost> StartAsync(ApiSettings? settings = null, params string[] origins)
@@ -66,7 +66,7 @@ internal sealed class ApiHost : IAsyncDisposable
     }
 }
 
-/// <summary>An answer, read whole.</summary>
+/// <summary>A fully buffered HTTP response.</summary>
 internal sealed record Answer(int Status, string? ContentType, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
 {
     public JsonElement Json => JsonDocument.Parse(Text).RootElement;
@@ -74,12 +74,12 @@ internal sealed record Answer(int Status, string? ContentType, string Text, Http
     public static async Task<Answer> ReadAsync(HttpResponseMessage response) => new(
         (int)response.StatusCode,
         response.Content.Headers.ContentType?.ToString(),
-        // That has no end.
+        // The event stream never ends, so it is not read.
         response.RequestMessage!.RequestUri!.AbsolutePath == "/api/events" && response.IsSuccessStatusCode ? "" : await response.Content.ReadAsStringAsync().WaitAsync(TimeSpan.FromSeconds(90), TimeProvider.System),
         response.Headers,
         response.Content.Headers);
 
-    /// <summary>Asserts that this is a complete problem of that kind, and gives its detail.</summary>
+    /// <summary>Asserts that this is a complete problem response of the given kind, and returns its detail.</summary>
     public string AssertProblem(int status, string kind)
     {
         Assert.True(status == Status, $"Expected {status}, got {Status}: {Text}");
@@ -90,7 +90,7 @@ internal sealed record Answer(int Status, string? ContentType, string Text, Http
         return Json.GetProperty("detail").GetString()!;
     }
 
-    /// <summary>Asserts that this is such a problem and that it names the field, and gives its first message.</summary>
+    /// <summary>Asserts that this is a 400 problem response that names the field, and returns the field's first error.</summary>
     public string AssertField(string field, string kind = "invalid-document")
     {
         AssertProblem(400, kind);

@@ -23,10 +23,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// A Kestrel with every endpoint of the API. To make the endpoints takes longer than most tests do, so the next test takes over the server of
-/// one that has ended. What the endpoints work with is made anew for each.
-/// </summary>
+/// <summary>A pooled Kestrel server with all API endpoints, because building them takes longer than most tests. Each test gets new services.</summary>
 internal sealed class ApiServer : IAsyncDisposable
 {
     private static readonly ConcurrentBag<ApiServer> Idle = [];
@@ -57,10 +54,10 @@ internal sealed class ApiServer : IAsyncDisposable
 
     public Uri Address => new(this.app.Urls.Single());
 
-    /// <summary>Those of the test that has the server.</summary>
+    /// <summary>The services of the test that is using the server.</summary>
     public IServiceProvider Services { get; private set; }
 
-    /// <summary>One that no other test has.</summary>
+    /// <summary>Returns a server for the exclusive use of one test.</summary>
     public static async Task<ApiServer> TakeAsync(FakeClient client, ApiSettings? settings, string[] origins)
     {
         var server = IsUsual(settings, origins) && Idle.TryTake(out var idle) ? idle : await StartAsync(settings, origins);
@@ -68,7 +65,7 @@ internal sealed class ApiServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>The test has ended.</summary>
+    /// <summary>Returns the server to the pool, or stops it if it cannot be reused.</summary>
     public async ValueTask DisposeAsync()
     {
         await ((ServiceProvider)Services).DisposeAsync();
@@ -76,7 +73,7 @@ internal sealed class ApiServer : IAsyncDisposable
         else await this.app.DisposeAsync();
     }
 
-    // One with settings of its own is for one test only.
+    // A server with custom settings serves only one test.
     private static bool IsUsual(ApiSettings? settings, string[] origins) => settings is null && origins.Length == 0;
 
     private static async Task<ApiServer> StartAsync(ApiSettings? settings, string[] origins)

@@ -2,7 +2,7 @@ using Dcron.Api.Http;
 
 namespace Dcron.Fixtures;
 
-/// <summary>What every spec of the API stands on: a host of its own.</summary>
+/// <summary>Base class for API specs. Each test gets its own host.</summary>
 public abstract class ApiSpec : IAsyncLifetime
 {
     private protected const string Backup = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";

@@ -4,7 +4,7 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A book in which a job of team web and one of team db have failed. Tests arrive at once, but not by the channel <c>broken</c>.</summary>
+/// <summary>Starts with one failed job each for the teams web and db. Test alerts are delivered immediately, except on the channel <c>broken</c>.</summary>
 internal sealed class FakeAlerts : IAlertClient
 {
     private static readonly AlertPolicy Policy =

@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Fixtures;
 
-/// <summary>An audit that has one entry with every member.</summary>
+/// <summary>An audit log with one fully populated entry.</summary>
 internal sealed class FakeAudit : IAudit
 {
     private static readonly AuditEntry Entry = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.put", "job/backup")

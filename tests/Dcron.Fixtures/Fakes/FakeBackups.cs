@@ -2,7 +2,7 @@ using Dcron.Actors.Backups;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Of a cluster that holds nothing.</summary>
+/// <summary>Backs up and restores an empty cluster.</summary>
 internal sealed class FakeBackups(TimeProvider clock) : IBackups
 {
     public Task<BackupFile> CreateAsync(CancellationToken cancel) => Task.FromResult(BackupFile.Of(clock.GetUtcNow(), default, []));

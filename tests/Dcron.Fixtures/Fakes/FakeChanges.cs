@@ -4,7 +4,7 @@ using Dcron.Core.Changes;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The real history without a journal.</summary>
+/// <summary>The real change history, without a journal.</summary>
 internal sealed class FakeChanges(TimeProvider clock) : IChangeStore
 {
     private readonly Lock gate = new();
@@ -16,13 +16,13 @@ internal sealed class FakeChanges(TimeProvider clock) : IChangeStore
 
     public bool Fails { get; set; }
 
-    /// <summary>Every request waits for this.</summary>
+    /// <summary>Every request waits for this task.</summary>
     public Task Held { get; set; } = Task.CompletedTask;
 
-    /// <summary>Writes that were begun.</summary>
+    /// <summary>The number of writes that have started.</summary>
     public int Writes => Volatile.Read(ref writes);
 
-    /// <summary>Writes that have succeeded.</summary>
+    /// <summary>The number of writes that have succeeded.</summary>
     public int Stored => Volatile.Read(ref stored);
 
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)

@@ -7,13 +7,13 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Fixtures;
 
-// Drains, pauses of many and the queue; others who are faster, and a history that is slow.
+// Drains, pause rules, the queue, concurrent changes and a slow history.
 internal sealed partial class FakeClient
 {
-    /// <summary>Called before a command is obeyed: somebody else may change something first.</summary>
+    /// <summary>Called before a command is executed, to simulate a concurrent change.</summary>
     public Action<JobCommand> Overtake { get; set; } = _ => { };
 
-    /// <summary>Whoever asks for one execution waits until he loses patience.</summary>
+    /// <summary>Whether execution lookups hang until they are cancelled.</summary>
     public bool KeepsExecutionsBack { get; set; }
 
     public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)

@@ -20,7 +20,7 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A cluster in a dictionary: keeps jobs, remembers every command, and fails when told to.</summary>
+/// <summary>An in-memory cluster that stores jobs, records every command, and can inject failures.</summary>
 internal sealed partial class FakeClient : IDcronClient
 {
     public static readonly DateTimeOffset Now = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
@@ -35,20 +35,20 @@ internal sealed partial class FakeClient : IDcronClient
 
     public ConcurrentQueue<JobCommand> Commands { get; } = new();
 
-    /// <summary>Thrown by every call; null: none.</summary>
+    /// <summary>If set, calls throw this exception.</summary>
     public Exception? Fault { get; set; }
 
-    /// <summary>Answers commands in place of the dictionary.</summary>
+    /// <summary>If set, job commands return this reply and are not executed.</summary>
     public JobReply? Reply { get; set; }
 
-    /// <summary>Nodes that every change leaves unreached.</summary>
+    /// <summary>Nodes that every change reports as unreached.</summary>
     public IReadOnlyList<string> Unreached { get; set; } = [];
 
     public ConcurrentDictionary<ExecutionId, ExecutionView> Executions { get; } = new();
 
     public ImmutableArray<AccountingEntry> Entries { get; set; } = [];
 
-    /// <summary>A longer time has too many due times to account for.</summary>
+    /// <summary>Longer time ranges are rejected as having too many due times.</summary>
     public TimeSpan LongestAccount { get; set; } = TimeSpan.MaxValue;
 
     public (DateTimeOffset From, DateTimeOffset To)? AccountedFor { get; private set; }
@@ -63,19 +63,19 @@ internal sealed partial class FakeClient : IDcronClient
 
     public ConcurrentQueue<CalendarCommand> CalendarCommands { get; } = new();
 
-    /// <summary>Answers commands about calendars in place of the dictionary.</summary>
+    /// <summary>If set, calendar commands return this reply and are not executed.</summary>
     public CalendarReply? CalendarReply { get; set; }
 
     public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithFollowers));
 
-    /// <summary>The same jobs as the API reads them.</summary>
+    /// <summary>The read model of the same jobs, as the API uses it.</summary>
     public FakeProjection Projection { get; }
 
     public void Keep(JobView job) => jobs[job.Definition.Name] = job;
 
     public void Forget(JobId job) => jobs.TryRemove(job, out _);
 
-    /// <summary>Forgets all that there is, and every command.</summary>
+    /// <summary>Removes all stored data and recorded commands.</summary>
     public void Clear()
     {
         jobs.Clear();
@@ -87,7 +87,7 @@ internal sealed partial class FakeClient : IDcronClient
         Deleted.Clear();
     }
 
-    /// <summary>The next command is obeyed, but its answer does not come.</summary>
+    /// <summary>Whether the next command is executed but its reply is lost.</summary>
     public bool LosesAnAnswer { get; set; }
 
     public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
@@ -124,7 +124,7 @@ internal sealed partial class FakeClient : IDcronClient
         return new Page<ExecutionView>([.. rest.Take(limit)], rest.Count > limit ? (from + limit).ToString() : null);
     });
 
-    /// <summary>What <see cref="FindExecutionsAsync"/> was asked last.</summary>
+    /// <summary>The last query passed to <see cref="FindExecutionsAsync"/>.</summary>
     public ExecutionQuery? Searched { get; private set; }
 
     public Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) => Answer(() =>
@@ -139,7 +139,7 @@ internal sealed partial class FakeClient : IDcronClient
     public Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
         Answer<ImmutableArray<JobSummary>?>(() => null);
 
-    /// <summary>What <see cref="ChartAsync"/> answers with, made of the steps asked for; by default all of them are empty.</summary>
+    /// <summary>Fills the chart that <see cref="ChartAsync"/> returns. By default, all steps are empty.</summary>
     public Action<ChartBuilder> Charted { get; set; } = _ => { };
 
     public Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel) => Answer(() =>
@@ -164,7 +164,7 @@ internal sealed partial class FakeClient : IDcronClient
         return found.Count > 0 || (execution is null && jobs.ContainsKey(job)) ? new DeletedOutput(found.Count, []) : null;
     });
 
-    /// <summary>What the attempts write; one that is not in it has written nothing.</summary>
+    /// <summary>The output of each attempt. An attempt without an entry has no output.</summary>
     public ConcurrentDictionary<AttemptId, Channel<OutputPart>> Outputs { get; } = new();
 
     public async IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, [EnumeratorCancellation] CancellationToken cancel)
@@ -188,10 +188,10 @@ internal sealed partial class FakeClient : IDcronClient
         return jobs.ContainsKey(job) ? Entries : (ImmutableArray<AccountingEntry>?)null;
     });
 
-    /// <summary>What <see cref="WhyAsync"/> was asked last.</summary>
+    /// <summary>The last question passed to <see cref="WhyAsync"/>.</summary>
     public WhyQuestion? Question { get; private set; }
 
-    /// <summary>Makes the answer to why of the job.</summary>
+    /// <summary>Creates the result of <see cref="WhyAsync"/> for a job.</summary>
     public Func<JobView, WhyAnswer> Why { get; set; } = job => new WhyAnswer(job, null, [], []);
 
     public Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel) => Answer(() =>
@@ -217,17 +217,17 @@ internal sealed partial class FakeClient : IDcronClient
     public Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) =>
         Answer(() => jobs.ContainsKey(job) ? Plan : null);
 
-    /// <summary>Null: the node keeps nothing in etcd.</summary>
+    /// <summary>Null if the node does not use etcd.</summary>
     public EtcdHealth? Store { get; set; }
 
-    /// <summary>Null: the node has no scheduler role.</summary>
+    /// <summary>Null if the node has no scheduler role.</summary>
     public Dcron.Actors.Upgrades.FormatGate? Formats { get; set; }
 
     public ImmutableArray<HistoryHealth> Histories { get; set; } = [new(null, null, 0, 0)];
 
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) => Task.FromResult(Histories);
 
-    /// <summary>Answers in place of the fake; null: the fake does.</summary>
+    /// <summary>If set, replaces the default cluster view.</summary>
     public Func<CancellationToken, Task<ClusterView>>? ShowCluster { get; set; }
 
     public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => ShowCluster?.Invoke(cancel) ?? ShowOwnClusterAsync();
@@ -248,14 +248,14 @@ internal sealed partial class FakeClient : IDcronClient
 
     public int PartitionsDown { get; set; }
 
-    // As the real one: it answers without a scheduler.
+    // Like the real client, this works without a scheduler.
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
     {
         await Task.Yield();
         return Nodes;
     }
 
-    /// <summary>What was done to nodes, as one line each.</summary>
+    /// <summary>One line for each leave or down request.</summary>
     public ConcurrentQueue<string> Departures { get; } = new();
 
     public HashSet<string> Deaf { get; } = [];

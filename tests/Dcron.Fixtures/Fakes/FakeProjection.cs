@@ -5,18 +5,18 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The jobs of a <see cref="FakeClient"/>, seen at once.</summary>
+/// <summary>A read model that reflects the jobs of a <see cref="FakeClient"/> immediately.</summary>
 internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProjection
 {
     private long version;
 
-    /// <summary>Null: a scheduler tells of changes.</summary>
+    /// <summary>Null while a scheduler is sending updates.</summary>
     public DateTimeOffset? StaleSince { get; set; }
 
-    /// <summary>What still runs of jobs that are gone.</summary>
+    /// <summary>Executions of deleted jobs that are still running.</summary>
     public ImmutableArray<ExecutionView> Left { get; set; } = [];
 
-    /// <summary>It has heard of no job yet; ends when somebody waits for what was changed through this node.</summary>
+    /// <summary>Whether the read model is empty until a caller requests a fresh one.</summary>
     public bool Lags { get; set; }
 
     public JobReadModel Current => JobReadModel.Of(Lags ? [] : jobs(), Interlocked.Increment(ref version), complete: true, StaleSince, Left);

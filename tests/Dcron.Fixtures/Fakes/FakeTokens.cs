@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The keeper of tokens without actors: its rules, and one node's copy.</summary>
+/// <summary>A token store without actors: the real rules and one node's copy.</summary>
 internal sealed class FakeTokens : ITokenClient
 {
     private readonly Lock gate = new();
@@ -22,7 +22,7 @@ internal sealed class FakeTokens : ITokenClient
 
     public int Refreshes { get; private set; }
 
-    /// <summary>Forgets all, and has one of this name.</summary>
+    /// <summary>Replaces all tokens with one of the given name.</summary>
     public void KeepOnly(string name)
     {
         Tell(TokenState.Empty);

@@ -5,10 +5,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Fixtures;
 
-/// <summary>The real rules over a cluster of the nodes a and b, which forgets every change.</summary>
+/// <summary>Applies the real trust rules to a cluster of the nodes a and b, and discards every change.</summary>
 internal sealed class FakeTrust : ITrustClient
 {
-    // Lazy, because creating the key fails under Wine, where an exception in this type initializer ended the process.
+    // Lazy, because key creation fails under Wine, and an exception in this type initializer would end the process.
     private static readonly Lazy<TrustState> Book = new(() => new(
         new ClusterTrust("c1", 1, Pem.Of([CertificateAuthority.Create("Test", FakeClient.Now).Certificate]), [Named("a"), Named("b")]),
         [],
