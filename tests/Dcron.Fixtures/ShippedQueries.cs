@@ -31,10 +31,14 @@ internal static class ShippedQueries
     public static IEnumerable<string> Lacking(string scraped, string query, string texts)
     {
         const string grouping = @"\b(?:by|on) \(([^)]*)\)";
-        var labels = Find(query, grouping).SelectMany(m => m[1].Split(", ")).Concat(Find(texts, @"(?:\{\{|\$labels\.)(\w+)").Select(m => m[1])).ToList();
-        var bare = Regex.Replace(query, $@"{grouping}|\[[^]]*\]|\w+\(|\b(sum|min|max|and)\b|, job\)", " ", RegexOptions.ExplicitCapture, TimeSpan.FromHours(1));
+        var groupingLabels = Find(query, grouping).SelectMany(m => m[1].Split(", "));
+        var templateLabels = Find(texts, @"(?:\{\{|\$labels\.)(\w+)").Select(m => m[1]);
+        var labels = groupingLabels.Concat(templateLabels).ToList();
+
+        // Remove groupings, ranges, functions and operators, which leaves the metric selectors.
+        var selectors = Regex.Replace(query, $@"{grouping}|\[[^]]*\]|\w+\(|\b(sum|min|max|and)\b|, job\)", " ", RegexOptions.ExplicitCapture, TimeSpan.FromHours(1));
         return
-            from metric in Find(bare, @"([a-z]\w*)(\{[^}]*\})?")
+            from metric in Find(selectors, @"([a-z]\w*)(\{[^}]*\})?")
             let series = scraped.Split('\n').Where(line => line.StartsWith(metric[1] + "{", StringComparison.Ordinal)).ToList()
             let values = from matcher in Find(metric[2], @"(\w+)[=!~]+""([^""]*)""")
                          where !OfPrometheus.Contains(matcher[1])
