@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace Dcron.Actors.Tests;
 
-/// <summary>A log that the test reads.</summary>
+/// <summary>A logger that records its lines for assertions.</summary>
 internal sealed class KeptLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
 {
     public List<(LogLevel Level, string Text)> Lines { get; } = [];

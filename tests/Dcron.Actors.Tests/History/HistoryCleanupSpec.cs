@@ -79,7 +79,7 @@ public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.logl
     private static string Warning(DateTimeOffset since, string cause) =>
         $"History cleanup has been failing since {since:u}, so the history may keep growing. {cause}";
 
-    // The answer shows that the actor exists, and with it its timer.
+    // The reply proves that the actor has started its timer.
     private async Task<IActorRef> StartAsync()
     {
         var history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90))));

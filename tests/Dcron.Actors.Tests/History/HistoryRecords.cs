@@ -4,7 +4,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.History;
 
-/// <summary>Records as the specs of the history need them.</summary>
+/// <summary>Sample records for the history specs.</summary>
 internal static class HistoryRecords
 {
     public static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

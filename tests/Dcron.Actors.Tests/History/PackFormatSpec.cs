@@ -5,13 +5,13 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.History;
 
-/// <summary>Stores hold such bytes: they never change.</summary>
+/// <summary>Existing stores contain these bytes, so the format must never change.</summary>
 public sealed class PackFormatSpec
 {
     private const string Entry =
         "1C00" + "0600" + "0200" + "71" + "05" + "76" + "6261636B7570" + "6E31" + "06" + "00" + "AFEA01" + "14" + "04" + "10" + "0E" + "8001";
 
-    // The head, and the entry as a block of Brotli that is not compressed.
+    // The header, then the entry as an uncompressed Brotli block.
     private const string Data = "01" + "0900000000000000" + "1C000000" + "8B0D80" + Entry + "03";
 
     private static readonly DateTimeOffset Due = DateTimeOffset.FromUnixTimeSeconds(1_800_000_005);

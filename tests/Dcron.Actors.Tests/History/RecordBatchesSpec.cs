@@ -29,7 +29,7 @@ public sealed class RecordBatchesSpec
         var bytes = Row.Write(batch);
 
         Assert.Equal(AsProtobuf(batch), bytes);
-        Assert.Equal(bytes, AsProtobuf((RecordAttempts)Row.Read([.. bytes, 0x78, 1]))); // with a field of a later release
+        Assert.Equal(bytes, AsProtobuf((RecordAttempts)Row.Read([.. bytes, 0x78, 1]))); // with an unknown field from a later release
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed class TrimPlanSpec
         Assert.False(TurnAt(Noon.AddHours(9)));
     }
 
-    // What a parent writes for a follower that could not be told.
+    // An upstream job writes such skips for a dependent job that it could not notify.
     [Fact]
     public void Skips_alone_do_not_trim_where_they_do_not_say_what_to_keep()
     {
@@ -59,7 +59,7 @@ public sealed class TrimPlanSpec
         Assert.False(TurnAt(Noon.AddDays(1)));
     }
 
-    // With no node to run them, a job's due times are skips and nothing else.
+    // A job with no eligible node writes nothing but skips.
     [Fact]
     public void Skips_alone_trim_where_they_say_what_to_keep()
     {

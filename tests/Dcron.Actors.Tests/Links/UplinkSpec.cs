@@ -19,7 +19,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Links;
 
-/// <summary>An executor's end of its link, against two hubs on loopback that the test plays.</summary>
+/// <summary>An executor's side of its link, against two scripted gateways on loopback.</summary>
 public sealed class UplinkSpec : IAsyncDisposable
 {
     private readonly TcpListener[] hubs = [new(IPAddress.Loopback, 0), new(IPAddress.Loopback, 0)];

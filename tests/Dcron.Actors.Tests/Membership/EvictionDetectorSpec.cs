@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>An executor node in a cluster with one scheduler node, which is this spec's own system.</summary>
+/// <summary>An executor node in a cluster whose only scheduler node is the spec's own actor system.</summary>
 public sealed class EvictionDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "outsider", output)
 {
     private readonly ActorSystem executor = ActorSystem.Create(

@@ -2,10 +2,7 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Faults at just the wrong moment, which chance seldom finds. Scheduler nodes a, b and c, of which a schedules, and an executor; the world
-/// checks its promises at each step, and that all are one cluster in the end.
-/// </summary>
+/// <summary>Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c, and one executor. The simulation checks its invariants at each step, and finally that all nodes form one cluster.</summary>
 public abstract class HardCasesSpec : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(25);
@@ -50,7 +47,7 @@ public abstract class HardCasesSpec : IDisposable
         world.Stop(a.Host, Long);
         Pass(20);
         var reign = b.Term;
-        // Its journal has failed meanwhile, so that it starts again.
+        // Its journal has failed meanwhile, so the scheduler restarts.
         a.Term = null;
 
         world.PassUntil(() => !a.IsAlive);

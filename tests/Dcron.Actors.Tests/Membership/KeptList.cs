@@ -3,7 +3,7 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>A store in memory, which can be away.</summary>
+/// <summary>An in-memory membership store that can simulate an outage.</summary>
 internal sealed class KeptList : IMemberStore
 {
     private readonly Lock gate = new();
@@ -19,7 +19,7 @@ internal sealed class KeptList : IMemberStore
         get { lock (gate) return list; }
     }
 
-    /// <summary>As after a failover to a replica that never got the list.</summary>
+    /// <summary>Simulates a failover to a replica that never received the membership table.</summary>
     public void RollBack()
     {
         lock (gate) list = null;

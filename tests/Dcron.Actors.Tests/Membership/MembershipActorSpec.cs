@@ -14,7 +14,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Two real scheduler nodes, of which the first keeps the list in a store that the spec can take away.</summary>
+/// <summary>Two real scheduler nodes. The first maintains the membership table in a store that the spec can make unavailable.</summary>
 [SystemTest]
 public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Settings("a"), "members", output)
 {
@@ -72,7 +72,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         Assert.True(rollback.Read() is { CatchUp: false, Paused: false });
     }
 
-    // Such as one that only serves HTTP.
+    // For example, an API-only node.
     [Fact]
     public async Task Takes_out_whom_a_person_names_on_a_node_that_cannot_write_the_list()
     {

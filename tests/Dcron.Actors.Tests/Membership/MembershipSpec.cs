@@ -5,11 +5,8 @@ using Dcron.Actors.Tests.Simulation;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// What the list of scheduler nodes promises under everything that may happen to nodes, network and store: no armed attempt may start in two
-/// places, one part of a cut lives on, no revoked node founds or joins a cluster, and one scheduler node that reaches the store is enough.
-/// </summary>
-// Like SchedulingSpec it takes all processors.
+/// <summary>The membership table's guarantees under node, network and store faults: no armed attempt starts in two places, one side of a partition survives, no revoked node founds or joins a cluster, and one scheduler node that reaches the store is enough.</summary>
+// Like SchedulingSpec, this spec uses all processors.
 [Collection(nameof(SchedulingSpec))]
 public sealed class MembershipSpec
 {
@@ -39,17 +36,14 @@ public sealed class MembershipSpec
         Assert.Fail($"{broken.Count} scenarios break a promise:\n{string.Join('\n', others)}\nThe shortest is {Describe(shortest)}:\n{promise.Message}");
     }
 
-    /// <summary>New scenarios each time, for as long as CsCheck_Time says in seconds.</summary>
+    /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens() =>
         Scenarios.Seeded().Sample(scenario => Run(scenario, faultsCountAnew: true), iter: 300, print: Describe);
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));
 
-    /// <param name="faultsCountAnew">
-    /// The 15 s without a scheduler count from the last fault. Each silence takes its time to be noticed, so among all scenarios are some that
-    /// strike each successor just before it takes over.
-    /// </param>
+    /// <param name="faultsCountAnew">Measures the 15 s limit without a scheduler from the latest fault. Each failure takes time to detect, so some scenarios hit every successor just before it takes over.</param>
     private static void Run(Fault[] scenario, bool faultsCountAnew)
     {
         var world = new SimulatedWorld(schedulers: 1 + scenario.Length % 5, executors: scenario.Length % 3, seed: scenario[0].Time, hasCertificates: true);

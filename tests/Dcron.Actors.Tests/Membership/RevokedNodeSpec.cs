@@ -1,6 +1,6 @@
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Two scheduler nodes, of which the second is revoked while it is off. The world fails as soon as it founds or joins a cluster.</summary>
+/// <summary>Two scheduler nodes, one of which is revoked while offline. The simulation fails if that node founds or joins a cluster.</summary>
 public sealed class RevokedNodeSpec
 {
     private readonly SimulatedWorld world = new(schedulers: 2, executors: 1, seed: 1, hasCertificates: true);

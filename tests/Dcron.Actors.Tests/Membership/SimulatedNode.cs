@@ -10,7 +10,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>One process of a node: what gossip has told it, the real rules of the list, the real warrant, and of the scheduler as much as matters here.</summary>
+/// <summary>One node process: its gossip state, the real membership coordinator and execution lease, and a minimal model of the scheduler.</summary>
 internal sealed class SimulatedNode(SimulatedWorld world, string name, int host, bool schedules, Incarnation process)
 {
     private readonly ExecutionLease lease = new(SimulatedWorld.Warrant, world);
@@ -33,10 +33,10 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     public bool Schedules => schedules;
     public bool IsAlive { get; set; } = true;
 
-    /// <summary>Since when it runs and reaches the store without a break.</summary>
+    /// <summary>Since when the node has been running with uninterrupted store access.</summary>
     public TimeSpan AbleSince { get; set; }
 
-    /// <summary>It has asked whether it may schedule.</summary>
+    /// <summary>True while the node is trying to begin a term.</summary>
     public bool IsBeginning { get; set; }
 
     public TimeSpan StoppedUntil { get; set; }
@@ -44,18 +44,18 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     public bool IsMember => View.ContainsKey(process);
     public MembershipCoordinator? Keeper { get; private set; }
 
-    /// <summary>By process: the status, which only grows; what was removed stays as such.</summary>
+    /// <summary>The status of each known process, including removed ones. A status only advances.</summary>
     public IReadOnlyDictionary<long, Standing> Members => members;
 
-    /// <summary>Those that are there still.</summary>
+    /// <summary>The members that have not been removed.</summary>
     public IReadOnlyDictionary<Incarnation, Standing> View => view ??= members.Where(m => m.Value < Standing.Removed).ToDictionary(m => new Incarnation(m.Key), m => m.Value);
 
-    /// <summary>It has begun a term; null: it does not schedule.</summary>
+    /// <summary>Null if the node is not the active scheduler.</summary>
     public Term? Term { get; set; }
 
     public bool HasWarrant => lease.IsValid;
 
-    /// <summary>So it may have been handed work.</summary>
+    /// <summary>True if the node ever held a lease, so it may have been given work.</summary>
     public bool HadWarrant { get; private set; }
 
     public void Start()
@@ -76,7 +76,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     public void Meet(Incarnation other) => heard.TryAdd(other, world.Now);
 
-    /// <summary>Members it has not heard for as long as the failure detector waits.</summary>
+    /// <summary>Members that have been silent for longer than the failure detector's timeout.</summary>
     public IEnumerable<Incarnation> Unheard() =>
         View.Keys.Where(m => m != process && View[m] != Standing.Down && heard.TryGetValue(m, out var at) && world.Now - at > world.DetectedAfter(process, m));
 
@@ -136,7 +136,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             });
         }
 
-        // Whoever has taken the place of its schedulers does not know it.
+        // Detect eviction: the processes that replaced this executor's schedulers do not know it.
         if (!schedules) isStranger = world.IsStranger(this);
         strangerSince = isStranger ? strangerSince ?? world.Now : null;
         if (strangerSince is { } since && world.Now - since > EvictionDetector.Patience * SimulatedWorld.Second) world.End(this, "a stranger here");
@@ -182,7 +182,7 @@ internal enum Standing
     Removed = 4,
 }
 
-/// <summary>A reign: whose executors may be given up, and from when on.</summary>
+/// <summary>A scheduler's term, with the time from which each lost executor's work may be reassigned.</summary>
 internal sealed record Term(long Number, TimeSpan Since)
 {
     public Dictionary<Incarnation, TimeSpan> GivesUp { get; } = [];

@@ -5,14 +5,14 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>The store as the list needs it: one record that is replaced if nobody else has, and a beat of each node. Remembers every list for the checks.</summary>
+/// <summary>A compare-and-swap record for the membership table, and each node's heartbeat. Keeps every table version for the checks.</summary>
 internal sealed class SimulatedStore
 {
     private readonly SortedDictionary<string, ListBeat> beats = new(StringComparer.Ordinal);
 
     public MemberList? List { get; private set; }
 
-    /// <summary>All there were, with who wrote each.</summary>
+    /// <summary>Every table version, with its writer and time.</summary>
     public List<(MemberList List, Incarnation By, TimeSpan At)> Written { get; } = [];
 
     public bool HasTerms { get; set; }

@@ -2,7 +2,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-// Gossip and closed ports, as far as they matter.
+// A minimal model of gossip and closed-port detection.
 internal sealed partial class SimulatedWorld
 {
     private void Gossip()
@@ -33,7 +33,7 @@ internal sealed partial class SimulatedWorld
                 continue;
             }
 
-            // All who are not down have to be heard before anybody moves on.
+            // Status changes need convergence: every member that is not down must be reachable.
             if (node.Unheard().Any()) continue;
             foreach (var (member, standing) in node.Members.ToList())
             {
@@ -65,7 +65,7 @@ internal sealed partial class SimulatedWorld
                 }
             }
 
-            // Each further attempt to reach it is refused as well.
+            // Later connection attempts are refused too.
             if (!dead.IsAlive && finders.Count > 0) After(Second, () => FindRefused(dead));
         });
     }

@@ -7,7 +7,7 @@ internal sealed partial class SimulatedWorld
 {
     private readonly bool hasCertificates;
 
-    // By host: the last process that had started before the revocation.
+    // For each revoked host, the last process id issued before the revocation.
     private readonly Dictionary<int, long> revoked = [];
     private readonly HashSet<int> knowRevoked = [];
 
@@ -16,7 +16,7 @@ internal sealed partial class SimulatedWorld
 
     public bool ChecksRevocations(int host) => hasCertificates && !OldRelease.Contains(host);
 
-    /// <summary>The machine fails and is revoked while it is off, so it is never told. It boots again later.</summary>
+    /// <summary>The machine fails, is revoked while offline without being notified, and boots again later.</summary>
     public void RevokeOffline(int host, TimeSpan backAfter)
     {
         if (On(host) is not { Schedules: true } || Scheduler is not { IsRunning: true } scheduler) return;

@@ -3,7 +3,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-// Who schedules, whose work it gives away, and what is promised of both.
+// The active scheduler, its reassignment of work, and the invariants for both.
 internal sealed partial class SimulatedWorld
 {
     private void Schedule()
@@ -17,7 +17,7 @@ internal sealed partial class SimulatedWorld
         }
     }
 
-    // It recovers from the journal, looks whether it is on the list, and only then writes that its term has begun.
+    // The node recovers the journal, checks that it is in the membership table, and only then writes its new term.
     private void BeginTerm(SimulatedNode node)
     {
         if (node.IsBeginning) return;
@@ -29,7 +29,7 @@ internal sealed partial class SimulatedWorld
             else Over();
         }, Over);
 
-        // The journal takes one entry with each number.
+        // The journal accepts each sequence number once.
         bool Write(SimulatedStore store)
         {
             if (term != recovered) return false;
@@ -42,7 +42,7 @@ internal sealed partial class SimulatedWorld
             Over();
             if (!isWritten) return;
             node.Term = new Term(recovered + 1, Now);
-            // It does not wait until those who are down have been removed.
+            // The new scheduler does not wait for downed members to be removed.
             foreach (var executor in processes.Where(p => p.HadWarrant && node.View.GetValueOrDefault(p.Self.Process, Standing.Down) == Standing.Down))
                 if (list.IsFree(executor.Self.Process)) node.Term.GivesUp[executor.Self.Process] = Now + Warrant;
         }
@@ -52,7 +52,7 @@ internal sealed partial class SimulatedWorld
 
     private void GiveUp(SimulatedNode node, Term reign)
     {
-        // What an earlier scheduler writes is refused.
+        // The journal rejects writes from an earlier term.
         if (reign.Number < term || withoutStore.Contains(node.Host)) return;
         foreach (var member in node.Members.Where(m => m.Value == Standing.Removed).Select(m => new Incarnation(m.Key)))
         {
