@@ -32,7 +32,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Acknowledges_a_batch_once_it_is_durable_and_not_before()
+    public async Task Acknowledges_a_batch_only_once_it_is_durable()
     {
         Record(1, Attempt(0));
         var write = await store.NextWriteAsync();
@@ -46,7 +46,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Gathers_what_arrives_while_a_write_is_in_flight()
+    public async Task Combines_batches_that_arrive_during_a_write()
     {
         Record(1, Attempt(0));
         var first = await store.NextWriteAsync();
@@ -66,7 +66,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Repeats_a_failed_write_after_longer_and_longer_delays_without_losing_or_acknowledging()
+    public async Task Retries_a_failed_write_with_backoff_and_no_early_acknowledgement()
     {
         Record(1, Attempt(0), Attempt(1));
         foreach (var seconds in new[] { 1, 2, 4, 8, 16, 30, 30 })
@@ -90,7 +90,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Opens_a_store_that_was_away_and_then_writes()
+    public async Task Writes_once_an_unavailable_store_can_be_opened()
     {
         var away = new FakeStore();
         for (var i = 0; i < 2; i++) away.FailingOpens.Enqueue(new IOException("server down"));
@@ -111,7 +111,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Deletes_the_whole_history_of_a_job_and_then_says_so()
+    public async Task Deletes_a_jobs_whole_history_and_confirms()
     {
         var job = Attempt(0).Id.Execution.Job;
         history.Tell(new DeleteHistory(job), sender);
@@ -121,7 +121,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Takes_a_batch_that_is_sent_again_only_once()
+    public async Task Deduplicates_a_resent_batch()
     {
         Record(1, Attempt(0));
         var first = await store.NextWriteAsync();
@@ -140,7 +140,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Writes_the_best_record_of_an_attempt_when_several_come_together()
+    public async Task Writes_the_most_complete_of_several_records_for_one_attempt()
     {
         Record(1, Attempt(9));
         var first = await store.NextWriteAsync();
@@ -154,7 +154,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Lets_no_record_wait_for_one_that_the_store_refuses()
+    public async Task A_record_that_the_store_rejects_does_not_block_the_others()
     {
         Record(1, Attempt(0), Attempt(1, output: "too large"), Attempt(2));
         var written = new List<AttemptRecord>();
@@ -199,7 +199,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_why_a_query_failed()
+    public async Task Reports_why_a_query_failed()
     {
         store.Found = () => throw new IOException("the server is down");
         history.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
@@ -209,7 +209,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Trims_each_minute_the_jobs_that_wrote_and_what_is_too_old()
+    public async Task Trims_active_jobs_and_expired_records_every_minute()
     {
         Record(1, Attempt(0, keep: new HistoryPolicy(5, null)), Attempt(1, keep: new HistoryPolicy(6, null)));
         (await store.NextWriteAsync()).Ends.SetResult();
@@ -224,7 +224,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Lets_no_write_wait_for_what_it_does_each_minute()
+    public async Task Periodic_cleanup_does_not_block_writes()
     {
         var (began, ends) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
         store.Tidying = () => began.TrySetResult() ? ends.Task : Task.CompletedTask;
@@ -253,7 +253,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Is_told_from_one_of_the_release_before_which_reads_no_packs()
+    public async Task Detects_whether_all_history_nodes_can_read_packs()
     {
         Assert.True(await PackingRule.AllReadPacksAsync([history]));
         Assert.False(await PackingRule.AllReadPacksAsync([]));

@@ -17,7 +17,7 @@ public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.logl
     private readonly FakeTimeProvider clock = new(Noon);
 
     [Fact]
-    public async Task A_failure_to_free_space_is_reported_from_the_start_until_that_succeeds()
+    public async Task A_failure_to_free_space_is_reported_from_startup_until_it_succeeds()
     {
         store.Tidying = () => throw new IOException("No room.");
         var history = await StartAsync();

@@ -10,7 +10,7 @@ public sealed class HistoryOutboxSpec
     private readonly HistoryOutbox outbox = new();
 
     [Fact]
-    public void Sends_what_it_holds_in_one_numbered_batch()
+    public void Sends_pending_records_in_one_numbered_batch()
     {
         outbox.Add(Attempt(0));
         outbox.Add(Skip(1));
@@ -25,7 +25,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Gives_back_a_batch_once_when_it_is_acknowledged()
+    public void Returns_a_batch_only_for_its_first_acknowledgement()
     {
         outbox.Add(Attempt(0));
         outbox.Due(Noon);
@@ -37,7 +37,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Turns_to_the_next_history_node_when_one_does_not_answer()
+    public void Resends_to_the_next_history_node_after_a_timeout()
     {
         outbox.Add(Attempt(0));
         outbox.Due(Noon);
@@ -50,7 +50,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Repeats_also_when_the_clock_was_put_back()
+    public void Resends_after_the_clock_is_set_back()
     {
         outbox.Add(Attempt(0));
         outbox.Due(Noon);
@@ -59,7 +59,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Keeps_batches_small_and_few_in_flight()
+    public void Limits_the_batch_size_and_the_batches_in_flight()
     {
         for (var i = 0; i < 6_000; i++) outbox.Add(Attempt(i, output: new string('x', 500)));
         var sends = outbox.Due(Noon);
@@ -71,21 +71,21 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Sends_plain_ends_by_the_thousands()
+    public void Sends_thousands_of_records_without_output_in_one_batch()
     {
         for (var i = 0; i < 8_000; i++) outbox.Add(Attempt(i, output: ""));
         Assert.Equal(2, outbox.Due(Noon).Count);
     }
 
     [Fact]
-    public void Keeps_batches_below_their_bytes()
+    public void Keeps_batches_below_the_byte_limit()
     {
         for (var i = 0; i < 10; i++) outbox.Add(Attempt(i, output: new string('x', 400_000)));
         Assert.All(outbox.Due(Noon), s => Assert.Equal(2, s.Batch.Attempts.Length));
     }
 
     [Fact]
-    public void Drops_output_oldest_first_and_says_so_but_keeps_the_facts()
+    public void Drops_the_oldest_output_with_a_reason_but_keeps_the_records()
     {
         var small = new HistoryOutbox(outputBound: 5_000);
         for (var i = 0; i < 4; i++) small.Add(Attempt(i, output: new string('é', 1_000), outcome: Outcome.Failed, reason: i == 0 ? "" : "exit code 1"));
@@ -101,7 +101,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Gives_up_the_oldest_facts_last_of_all_and_names_them()
+    public void Drops_the_oldest_records_as_a_last_resort_and_returns_their_ids()
     {
         var small = new HistoryOutbox(outputBound: 500, factBound: 1_000);
         var givenUp = Enumerable.Range(0, 20).SelectMany(i => small.Add(Attempt(i))).ToList();
@@ -111,7 +111,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Drops_an_output_that_no_message_can_carry()
+    public void Drops_output_that_exceeds_the_message_size_limit()
     {
         outbox.Add(Attempt(0, output: new string('x', 4_000_000)));
         var record = Assert.Single(Assert.Single(outbox.Due(Noon)).Batch.Attempts);
@@ -119,7 +119,7 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Every_record_is_delivered_whatever_is_lost_on_the_way() =>
+    public void Delivers_every_record_despite_message_loss() =>
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 9]).List[1, 60].Seeded().Sample(steps =>
         {
             var tried = new HistoryOutbox();

@@ -12,7 +12,7 @@ namespace Dcron.Actors.Tests.History;
 public sealed class HistoryRepliesSpec
 {
     [Fact]
-    public void Cuts_a_page_that_no_message_can_carry_and_says_where_it_ends()
+    public void Truncates_an_oversized_page_and_returns_a_cursor()
     {
         var long1 = Attempt(0, reason: new string('x', 1_000_000));
         var items = Enumerable.Range(0, 5).Select(i => new RecordedExecution(ExecutionId.Scheduled(Backup, Noon.AddSeconds(-i)), [long1])).ToImmutableArray();
@@ -24,7 +24,7 @@ public sealed class HistoryRepliesSpec
     }
 
     [Fact]
-    public void Pages_a_summary_by_job_for_another_node_and_omits_a_job_that_fits_no_message()
+    public void Pages_a_remote_summary_by_job_and_omits_oversized_jobs()
     {
         ImmutableArray<JobSummary> all = [Failed("c", 3), Failed("a", 2), Failed("d", 5), Failed("b", 1)];
         var asked = new ReadSummary(Noon, Noon.AddHours(1), null);
@@ -45,7 +45,7 @@ public sealed class HistoryRepliesSpec
     }
 
     [Fact]
-    public void Cuts_the_output_of_earlier_attempts_where_not_all_of_it_fits()
+    public void Drops_the_output_of_earlier_attempts_to_fit_the_message()
     {
         var attempts = Enumerable.Range(0, 5).Select(i => Attempt(i, output: new string('x', 1_000_000))).ToImmutableArray();
         var found = HistoryReplies.Of(new RecordedExecution(attempts[0].Id.Execution, attempts)).Execution!;
@@ -70,7 +70,7 @@ public sealed class HistoryRepliesSpec
     }
 
     [Fact]
-    public void Refuses_a_range_that_no_message_can_carry()
+    public void Rejects_a_range_that_exceeds_the_message_size_limit()
     {
         var wide = new RecordedRange([.. Enumerable.Range(0, 4).Select(i => new RecordedExecution(Attempt(i).Id.Execution, [Attempt(i, reason: new string('x', 1_000_000))]))], []);
         var failed = Assert.IsType<HistoryFailed>(HistoryReplies.Of(new ReadRange(Backup, Noon, Noon.AddDays(1)), wide));

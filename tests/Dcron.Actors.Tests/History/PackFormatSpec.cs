@@ -22,7 +22,7 @@ public sealed class PackFormatSpec
         "", 0, HistoryPolicy.Default) { PlannedAt = Due.AddSeconds(-15), ToStartAt = Due.AddMilliseconds(10) };
 
     [Fact]
-    public void Writes_and_reads_an_end_as_the_first_release_with_packs_did()
+    public void Writes_and_reads_an_entry_in_the_released_format()
     {
         var bytes = new byte[PackEntry.MaxLength];
         Assert.Equal(Entry, Convert.ToHexString(bytes, 0, PackEntry.Write(Record, bytes)));
@@ -30,7 +30,7 @@ public sealed class PackFormatSpec
     }
 
     [Fact]
-    public void Names_a_pack_that_is_damaged() =>
+    public void The_error_for_a_corrupt_pack_names_the_pack() =>
         Assert.StartsWith("Pack 77 of the history (shelf 1, ", Assert.Throws<InvalidDataException>(() => Read(Data[..^8])).Message, StringComparison.Ordinal);
 
     private static List<AttemptRecord> Read(string data)

@@ -15,7 +15,7 @@ public sealed class RecordBatchesSpec
     private static readonly WireType Row = RecordBatches.Row("ra");
 
     [Fact]
-    public void Writes_what_Protobuf_would_and_no_record_takes_anything_from_the_one_before()
+    public void Matches_Protobufs_encoding_and_leaks_no_fields_between_records()
     {
         var result = new AttemptResult(Outcome.Failed, 3, "why", Noon, Noon) { Usage = new(TimeSpan.FromSeconds(1), 9) };
         var full = new AttemptRecord(new(new(Backup, Noon, "m1"), "n1", 2), Trigger.Manual, 4, result, "größer", 5, HistoryPolicy.Default)

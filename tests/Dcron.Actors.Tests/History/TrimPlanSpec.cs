@@ -12,7 +12,7 @@ public sealed class TrimPlanSpec
     private readonly TrimPlan plan = new();
 
     [Fact]
-    public void A_job_has_a_turn_when_it_has_written_a_tenth_of_what_it_keeps()
+    public void A_job_is_trimmed_after_writing_a_tenth_of_its_retention_count()
     {
         for (var i = 0; i < 99; i++) plan.Wrote(Attempt(i), Noon);
         Assert.False(TurnAt(Noon.AddMinutes(1)));
@@ -23,7 +23,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void A_job_that_writes_seldom_has_a_turn_after_an_hour()
+    public void A_job_that_rarely_writes_is_trimmed_after_an_hour()
     {
         plan.Wrote(Attempt(0), Noon);
         Assert.False(TurnAt(Noon.AddMinutes(59)));
@@ -42,7 +42,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void A_job_that_is_reviewed_has_one_turn_with_its_new_limits()
+    public void A_reviewed_job_is_trimmed_once_with_its_new_limits()
     {
         plan.Review(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(5, null) });
 
@@ -53,7 +53,7 @@ public sealed class TrimPlanSpec
 
     // An upstream job writes such skips for a dependent job that it could not notify.
     [Fact]
-    public void Skips_alone_do_not_trim_where_they_do_not_say_what_to_keep()
+    public void Skips_without_a_retention_policy_do_not_trigger_trimming()
     {
         for (var i = 0; i < 500; i++) plan.Wrote(Skip(i) with { Keep = null }, Noon);
         Assert.False(TurnAt(Noon.AddDays(1)));
@@ -61,7 +61,7 @@ public sealed class TrimPlanSpec
 
     // A job with no eligible node writes nothing but skips.
     [Fact]
-    public void Skips_alone_trim_where_they_say_what_to_keep()
+    public void Skips_with_a_retention_policy_trigger_trimming()
     {
         for (var i = 0; i < 50; i++) plan.Wrote(Skip(i) with { Keep = new HistoryPolicy(500, null) }, Noon);
         Assert.True(TurnAt(Noon.AddMinutes(1)));
@@ -69,7 +69,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void Hands_out_a_few_jobs_at_a_time_and_those_not_finished_again()
+    public void Returns_jobs_in_batches_and_requeues_unfinished_ones()
     {
         for (var i = 0; i < 5; i++) plan.Wrote(Of("job-" + i), Noon);
         plan.Plan(Noon);
@@ -81,7 +81,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void What_is_postponed_has_its_turn_at_the_next_plan()
+    public void Postponed_jobs_return_in_the_next_plan()
     {
         for (var i = 0; i < 5; i++) plan.Wrote(Of("job-" + i), Noon);
         plan.Plan(Noon);
@@ -92,7 +92,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void A_job_that_has_been_quiet_for_a_day_is_forgotten()
+    public void Forgets_a_job_that_has_been_idle_for_a_day()
     {
         plan.Wrote(Of("quiet"), Noon);
         Assert.True(TurnAt(Noon));
@@ -103,7 +103,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void Hands_out_the_jobs_of_a_bucket_together_and_those_that_rest_at_a_later_plan()
+    public void Groups_jobs_by_bucket_and_defers_excluded_jobs_to_a_later_plan()
     {
         for (var i = 0; i < 2_000; i++) plan.Wrote(Of("job-" + i), Noon);
         plan.Plan(Noon, rests: job => job.Value == "job-7", hasPacks: true);
@@ -117,7 +117,7 @@ public sealed class TrimPlanSpec
     }
 
     [Fact]
-    public void Without_packs_jobs_that_are_due_together_are_trimmed_together_in_the_order_of_their_names()
+    public void Without_packs_groups_jobs_by_due_time_and_then_by_name()
     {
         foreach (var i in new[] { 5, 2, 4, 1, 0, 3 }) plan.Wrote(Of("job-" + i, second: i % 2), Noon);
         plan.Plan(Noon);

@@ -9,7 +9,7 @@ public sealed class WriteQueueSpec
     private readonly IActorRef sender = ActorRefs.Nobody;
 
     [Fact]
-    public void Refuses_what_does_not_fit_until_something_is_done()
+    public void Rejects_a_batch_over_the_byte_limit_until_space_is_freed()
     {
         var queue = new WriteQueue(maxBytes: 5_000);
         Assert.True(Offer(queue, 1, bytes: 4_000));
@@ -27,7 +27,7 @@ public sealed class WriteQueueSpec
     }
 
     [Fact]
-    public void Takes_one_batch_however_large_when_there_is_nothing_else() =>
+    public void An_empty_queue_accepts_a_batch_of_any_size() =>
         Assert.True(Offer(new WriteQueue(maxBytes: 100), 1, bytes: 4_000));
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Takes_orders_only_by_the_way_of_the_latest_hello_and_ends_at_a_second_ticket()
+    public async Task Accepts_orders_only_from_the_latest_session_and_stops_on_readmission()
     {
         var self = Start();
         var (old, present) = (await AnswerAsync(0, LinkOffer.Open), await AnswerAsync(1, LinkOffer.Open));
@@ -60,7 +60,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     [InlineData("api setting:links=on", true)]
     [InlineData("api", false)]
     [InlineData("scheduler", false)]
-    public async Task Links_only_where_all_scheduler_and_api_nodes_know_links(string other, bool links)
+    public async Task Links_only_if_all_scheduler_and_API_nodes_support_links(string other, bool links)
     {
         var asking = LinkHosting.WhyNoLinkAsync(contact, _ => { }, new FakeTimeProvider(), patience.Token);
         await AnswerAsync(0, GatewayViewBuilder.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
@@ -68,7 +68,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Becomes_a_member_of_a_cluster_that_has_the_transport_of_the_release_before()
+    public async Task Falls_back_to_membership_if_the_seeds_have_the_older_transport()
     {
         system = ActorSystem.Create("dcron", "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }");
         var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
@@ -77,7 +77,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task No_order_comes_from_an_executor_or_within_a_clients_question()
+    public async Task Rejects_orders_sent_by_an_executor_or_wrapped_in_a_query()
     {
         var order = new OrderBatch(1, default, 1, []);
         var dialling = Dial.ToAsync(contact.Seeds[0], trust: null, new FakeTimeProvider(), patience.Token);
@@ -93,7 +93,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     [Theory]
     [InlineData(1, 7)]
     [InlineData(5, 3)]
-    public async Task The_time_between_two_pulses_is_no_silence(int pace, int quiet)
+    public async Task The_pulse_interval_does_not_count_as_silence(int pace, int quiet)
     {
         Start();
         var line = await AnswerAsync(0, LinkOffer.Open);
@@ -103,7 +103,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_a_link_it_names_the_setting_for_a_moved_scheduler()
+    public async Task Logs_the_seed_nodes_setting_when_it_cannot_link()
     {
         Start(logLevel: "WARNING");
         var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => heard.Writer.TryWrite(message));

@@ -16,7 +16,7 @@ public sealed class EvictionDetectorSpec(ITestOutputHelper output) : TestKit(Str
         "outsider", ConfigurationFactory.ParseString("akka.cluster.roles = [executor]\nakka.loglevel = OFF").WithFallback(StrictNode.Settings("cluster")));
 
     [Fact]
-    public async Task Ends_a_member_that_the_scheduler_nodes_do_not_talk_to_any_more()
+    public async Task Terminates_a_member_that_the_scheduler_nodes_have_quarantined()
     {
         using var patience = new CancellationTokenSource(Patience);
         var (scheduler, cluster, clock) = (Cluster.Get(Sys).SelfAddress, Cluster.Get(executor), new FakeTimeProvider());

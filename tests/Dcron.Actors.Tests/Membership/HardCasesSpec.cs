@@ -30,7 +30,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void Most_scheduler_nodes_give_no_leave_where_only_the_third_reaches_the_store()
+    public void A_scheduler_majority_without_the_store_grants_no_lease()
     {
         Cut(withStore: false, b, c, executor);
 
@@ -42,7 +42,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_scheduler_that_wakes_after_it_was_taken_out_begins_no_term()
+    public void A_scheduler_downed_while_frozen_begins_no_term()
     {
         world.Stop(a.Host, Long);
         Pass(20);
@@ -57,7 +57,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_node_that_keeps_starting_behind_a_cut_leaves_the_cluster_alone()
+    public void A_node_restarting_behind_a_partition_does_not_disturb_the_cluster()
     {
         world.Cut([c.Host], isOneWay: false, withStore: true, 2 * Long);
 
@@ -72,7 +72,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_change_whose_answer_was_lost_holds_when_the_cut_heals()
+    public void A_change_with_a_lost_response_holds_after_the_partition_heals()
     {
         world.LosesAnswers = true;
         Cut(withStore: false, c);
@@ -86,7 +86,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void Two_that_were_taken_out_one_after_the_other_and_know_of_neither_give_no_leave()
+    public void Two_schedulers_unaware_that_they_were_downed_grant_no_lease()
     {
         world.Cut([c.Host], isOneWay: false, withStore: false, TimeSpan.FromSeconds(7));
         Pass(7);
@@ -100,7 +100,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_newcomer_goes_on_alone_when_all_others_lose_the_store()
+    public void A_newly_joined_node_continues_alone_when_the_others_lose_the_store()
     {
         world.Kill(c.Host, isMachine: false, SimulatedWorld.Second);
         world.PassUntil(() => world.On(c.Host) is { IsMember: true } next && world.Store.List!.Has(next.Self.Process));
@@ -113,7 +113,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_founder_that_sleeps_right_after_its_write_joins_the_next_one_when_it_wakes()
+    public void A_founder_frozen_after_its_write_joins_the_next_founders_cluster()
     {
         foreach (var node in new[] { a, b, c }) world.Kill(node.Host, isMachine: false, SimulatedWorld.Second);
         world.PassUntil(() => Changes(ListChangeKind.Founded).Count == 2);
@@ -127,7 +127,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_firewall_that_refuses_one_node_makes_it_take_out_nobody_whose_beat_moves()
+    public void Connection_refusals_do_not_down_nodes_with_a_live_heartbeat()
     {
         foreach (var other in new[] { a, b }) c.Keeper!.NoteRefusal(other.Self.Process, isCertain: false, world.Now);
         c.LookAgain();
@@ -138,7 +138,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_scheduler_that_takes_over_right_after_a_change_waits_a_whole_warrant()
+    public void A_new_scheduler_waits_a_full_lease_period_before_reassigning_work()
     {
         Cut(withStore: true, c, executor);
         UntilTakenOut(executor);
@@ -150,7 +150,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_change_is_carried_out_by_another_when_store_and_writer_go_right_after_it()
+    public void Another_node_applies_a_change_after_its_writer_and_the_store_fail()
     {
         Cut(withStore: true, c);
         UntilTakenOut(c);
@@ -165,7 +165,7 @@ public abstract class HardCasesSpec : IDisposable
     }
 
     [Fact]
-    public void A_second_silence_does_not_double_the_time_without_a_scheduler()
+    public void A_second_node_failure_does_not_double_the_failover_time()
     {
         world.Kill(a.Host, isMachine: true, Long);
         Pass(4.5);
@@ -180,7 +180,7 @@ public abstract class HardCasesSpec : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    public void The_larger_part_lives_on_where_both_reach_the_store(int alone)
+    public void The_larger_side_survives_when_both_sides_reach_the_store(int alone)
     {
         var one = world.On(alone)!;
 

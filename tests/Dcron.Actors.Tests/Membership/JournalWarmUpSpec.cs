@@ -10,7 +10,7 @@ public sealed class JournalWarmUpSpec(ITestOutputHelper output)
     : TestKit(Patient.Settings + "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem", output)
 {
     [Fact]
-    public async Task Opens_the_journal_once_the_founder_has_had_its_time_even_by_a_clock_that_is_off()
+    public async Task Opens_the_journal_after_the_founding_delay_despite_clock_skew()
     {
         var clock = new FakeTimeProvider();
         var warmUp = await WatchAsync(Sys.ActorOf(Props.Create(() => new JournalWarmUp(clock))));

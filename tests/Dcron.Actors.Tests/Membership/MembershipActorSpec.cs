@@ -23,7 +23,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     private readonly RollbackFile rollback = new(Path.Combine(Path.GetTempPath(), $"dcron-{Guid.NewGuid():n}.rollback"));
 
     [Fact]
-    public async Task Begins_a_cluster_that_others_join_and_is_struck_off_when_it_has_left()
+    public async Task Founds_a_cluster_that_others_join_and_deregisters_on_leaving()
     {
         var membership = await StartAsync();
 
@@ -40,7 +40,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public async Task Takes_nobody_out_and_begins_no_term_while_the_store_is_away()
+    public async Task Downs_no_node_and_begins_no_term_during_a_store_outage()
     {
         var membership = await StartAsync();
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
@@ -74,7 +74,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
 
     // For example, an API-only node.
     [Fact]
-    public async Task Takes_out_whom_a_person_names_on_a_node_that_cannot_write_the_list()
+    public async Task Applies_a_manual_down_requested_on_a_node_without_store_access()
     {
         var membership = await StartAsync();
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);

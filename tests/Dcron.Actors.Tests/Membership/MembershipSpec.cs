@@ -14,7 +14,7 @@ public sealed class MembershipSpec
         Gen.Select(Gen.Int[0, 150], Gen.Int[0, 12], Gen.Int[0, 63], Gen.Int[5, 250], (wait, kind, where, time) => new Fault(wait, kind, where, time)).Array[1, 12];
 
     [Fact]
-    public void Keeps_its_promises_in_many_scenarios()
+    public void Upholds_its_guarantees_in_seeded_fault_scenarios()
     {
         var broken = new ConcurrentBag<(Fault[] Scenario, BrokenPromise Promise)>();
         Parallel.For(1, TestDepth.Share(50) + 1, number =>

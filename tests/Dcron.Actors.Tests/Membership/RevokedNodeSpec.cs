@@ -17,7 +17,7 @@ public sealed class RevokedNodeSpec
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_revoked_node_stops_for_good_whether_or_not_another_node_runs(bool otherRuns)
+    public void A_revoked_node_stops_permanently_with_or_without_another_node(bool otherRuns)
     {
         world.RevokeOffline(revoked, backAfter: TimeSpan.FromSeconds(5));
         if (!otherRuns) world.Kill(good, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
@@ -30,7 +30,7 @@ public sealed class RevokedNodeSpec
     }
 
     [Fact]
-    public void A_good_node_takes_the_cluster_back_from_a_revoked_node_of_an_old_release()
+    public void A_trusted_node_takes_over_from_a_revoked_node_of_an_old_release()
     {
         world.OldRelease.Add(revoked);
         world.RevokeOffline(revoked, backAfter: TimeSpan.FromSeconds(5));
