@@ -1,6 +1,6 @@
 namespace Dcron.Actors.Tests;
 
-/// <summary>How long the test kit waits for what must come. On a busy machine that may be long; who waits goes on as soon as it is there.</summary>
+/// <summary>Long test kit timeouts for busy machines. They cost nothing when the expected message arrives promptly.</summary>
 internal static class Patient
 {
     public const string Settings = "akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s, filter-leeway = 60s }\n";

@@ -6,10 +6,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Scheduler and executor nodes, the network between them, their store, and a service manager that starts whatever ends. Gossip, the singleton
-/// and the failure detector are drawn as far as the list depends on them; the rules of the list and the warrants are the real ones.
-/// </summary>
+/// <summary>Simulates scheduler and executor nodes, their network and store, and a service manager that restarts them. Gossip, the singleton and the failure detector are minimal models. The membership and execution lease logic is real.</summary>
 internal sealed partial class SimulatedWorld : IBootClock
 {
     public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -49,10 +46,10 @@ internal sealed partial class SimulatedWorld : IBootClock
     public IEnumerable<SimulatedNode> Alive => processes.Where(p => p.IsAlive);
     public string Story => string.Join('\n', story);
 
-    /// <summary>Of the latest term; null: it is gone.</summary>
+    /// <summary>The scheduler of the latest term. Null if it has stopped.</summary>
     public SimulatedNode? Scheduler => processes.Find(p => p.Term?.Number == term);
 
-    /// <summary>Lists are stored, and their writers do not hear of it.</summary>
+    /// <summary>If true, membership table writes succeed but their responses are lost.</summary>
     public bool LosesAnswers { get; set; }
 
     long IBootClock.Milliseconds => (long)Now.TotalMilliseconds;
@@ -78,12 +75,12 @@ internal sealed partial class SimulatedWorld : IBootClock
 
     public void CountGapAnew() => unscheduledSince = Now;
 
-    /// <summary>Whether what was armed on it runs elsewhere.</summary>
+    /// <summary>Whether the node's armed attempts have been moved to other nodes.</summary>
     public bool IsGivenUp(SimulatedNode node) => givenUp.Contains((node.Self.Name, node.Self.Process));
 
-    // ---- What may happen
+    // ---- Faults
 
-    /// <param name="isMachine">Nobody answers for its port any more.</param>
+    /// <param name="isMachine">True if the whole machine fails, so that connections time out instead of being refused.</param>
     public void Kill(int host, bool isMachine, TimeSpan backAfter)
     {
         if (On(host) is not { } node) return;
@@ -99,7 +96,7 @@ internal sealed partial class SimulatedWorld : IBootClock
         node.StoppedUntil = Now + time;
     }
 
-    /// <summary>What the hosts of one part say to the others is lost, in both directions or in one.</summary>
+    /// <summary>Drops messages between the given hosts and all others, in one or both directions.</summary>
     public void Cut(IReadOnlyCollection<int> part, bool isOneWay, bool withStore, TimeSpan time)
     {
         Tell($"cut {string.Join(",", part)}{(isOneWay ? " one way" : "")}{(withStore ? "" : ", also from the store")} for {time.TotalSeconds:0.0} s");
@@ -129,7 +126,7 @@ internal sealed partial class SimulatedWorld : IBootClock
         After(time, () => delays.Remove(host));
     }
 
-    /// <summary>A firewall refuses connections to a node that lives.</summary>
+    /// <summary>Simulates a firewall that refuses connections to a live node.</summary>
     public void Refuse(int host)
     {
         if (On(host) is not { } node) return;
@@ -146,7 +143,7 @@ internal sealed partial class SimulatedWorld : IBootClock
         Tell("all heals");
     }
 
-    /// <summary>One cluster of all, and a list that says so.</summary>
+    /// <summary>Asserts that all live nodes form one cluster with one active scheduler, and that the membership table agrees.</summary>
     public void CheckHealed()
     {
         var alive = Alive.Select(p => p.Self.Process).Order(Comparer<Incarnation>.Create((a, b) => a.Value.CompareTo(b.Value))).ToList();
@@ -156,9 +153,9 @@ internal sealed partial class SimulatedWorld : IBootClock
         Require(Alive.Count(p => p.Term is not null) == 1, $"{Alive.Count(p => p.Term is not null)} schedule");
     }
 
-    // ---- For the nodes
+    // ---- Used by the nodes
 
-    /// <summary>Not all find out at once.</summary>
+    /// <summary>The failure detection delay, which differs for each pair of nodes.</summary>
     public TimeSpan DetectedAfter(Incarnation by, Incarnation of) => TimeSpan.FromSeconds(4) + TimeSpan.FromMilliseconds(100 * ((by.Value * 7 + of.Value * 3) % 12));
 
     public int HostOf(Incarnation process) => byProcess[process].Host;
@@ -169,7 +166,7 @@ internal sealed partial class SimulatedWorld : IBootClock
 
     public bool SchedulesOf(Incarnation process) => byProcess[process].Schedules;
 
-    /// <param name="mayArrive">Of a request that gets no answer: it may have been carried out all the same.</param>
+    /// <param name="mayArrive">True if a request that gets no response may still have been applied.</param>
     public void AskStore<T>(SimulatedNode node, Func<SimulatedStore, T> ask, Action<T, TimeSpan> answered, Action? failed = null, bool mayArrive = false)
     {
         var delay = delays.GetValueOrDefault(node.Host, TimeSpan.FromMilliseconds(random.Next(5, 150)));
@@ -247,7 +244,7 @@ internal sealed partial class SimulatedWorld : IBootClock
 
     public void JoinByAsking(SimulatedNode node) => Join(node, [.. processes.Where(p => p is { IsAlive: true, Schedules: true, IsMember: true }).Select(p => p.Self.Address)]);
 
-    /// <summary>A scheduler answers at a place that it knows, and does not know it.</summary>
+    /// <summary>True if schedulers respond at the node's known addresses, and none of them knows the node.</summary>
     public bool IsStranger(SimulatedNode node)
     {
         var answering = node.View.Keys.Where(SchedulesOf).Select(HostOf).Distinct().Select(On).Where(p => p is { IsRunning: true, IsMember: true } && Hears(node.Host, p.Host) && Hears(p.Host, node.Host)).ToList();
@@ -264,7 +261,7 @@ internal sealed partial class SimulatedWorld : IBootClock
     {
         var host = processes.FirstOrDefault(p => p.IsRunning && p != node && addresses.Contains(p.Self.Address) && p.View.GetValueOrDefault(p.Self.Process) == Standing.Up && Hears(p.Host, node.Host) && Hears(node.Host, p.Host));
         if (host is null) return;
-        // The process before it has to be gone first; that its place is taken says that it is dead.
+        // The host's previous process must be removed first. A new process at its address proves that it is dead.
         var before = host.View.Keys.Where(m => HostOf(m) == node.Host && m != node.Self.Process).ToList();
         foreach (var old in before) host.Set(old.Value, Standing.Down);
         if (before.Count > 0) return;
@@ -276,7 +273,7 @@ internal sealed partial class SimulatedWorld : IBootClock
 
         if (!host.Members.ContainsKey(node.Self.Process.Value)) host.Set(node.Self.Process.Value, Standing.Joining);
         host.Meet(node.Self.Process);
-        // Others may know of it long before the welcome arrives.
+        // Other nodes may learn of the new member long before it receives its welcome.
         After(TimeSpan.FromMilliseconds(random.Next(10, 1500)), () =>
         {
             if (!host.IsRunning || !host.View.ContainsKey(node.Self.Process) || !Hears(node.Host, host.Host)) return;
@@ -313,7 +310,7 @@ internal sealed partial class SimulatedWorld : IBootClock
 
     private void After(TimeSpan time, Action what) => later.Enqueue(what, (Now + time, ++order));
 
-    // What arrives while it stands still is taken when it goes on.
+    // A frozen node handles its messages when it resumes.
     private void WhenRunning(SimulatedNode node, Action what)
     {
         if (!node.IsAlive) return;

@@ -13,7 +13,7 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before it can tell the executor.</summary>
+/// <summary>Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before the executor learns of it.</summary>
 [SystemTest]
 public sealed class StrandedMemberSpec : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     public async Task An_executor_that_knows_no_live_scheduler_node_ends_so_that_the_new_one_comes_up()
     {
         var (first, second, stranded) = (Cluster.Get(s1), Cluster.Get(s2), Cluster.Get(executor));
-        // However slow the machine is, s1 does not down the executor.
+        // A long timeout, so that s1 never downs the executor on a slow machine.
         StartMembership(s1, "s1", stableAfter: TimeSpan.FromHours(1));
         await UntilAsync("s1 is up", () => first.SelfMember.Status == MemberStatus.Up);
         stranded.Join(first.SelfAddress);

@@ -6,17 +6,17 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>As node b sees it. a, b and c have role scheduler, and a is the oldest; x and y only execute. "cx" is: c does not hear x.</summary>
+/// <summary>From node b's view. a (the oldest), b and c are scheduler nodes, and x and y are executors. "cx" means that c cannot reach x.</summary>
 public sealed class UnreachableTrackerSpec
 {
     [Theory]
     [InlineData("ax bx cx yx", "", "x")]
     [InlineData("", "ax bx cx yx", "")]
-    [InlineData("ax bx cx", "ay by cy", "x")] // a schedules meanwhile: there is no hurry
-    [InlineData("ba ca xa", "by cy xy", "ay")] // nobody does
-    [InlineData("ba ca xa", "cy", "a")] // the word of one is not enough even then
-    [InlineData("cx", "", "c")] // deaf
-    [InlineData("cx", "xc", "x")] // the last link of x after a cut
+    [InlineData("ax bx cx", "ay by cy", "x")] // a is still scheduling, so y can wait
+    [InlineData("ba ca xa", "by cy xy", "ay")] // no active scheduler, so y counts at once
+    [InlineData("ba ca xa", "cy", "a")] // even then, one report is not enough
+    [InlineData("cx", "", "c")] // only c cannot reach x, so c is at fault
+    [InlineData("cx", "xc", "x")] // x's report confirms the broken link
     public void Counts_what_has_lasted_and_what_bears_it_out(string lasting, string young, string silent)
     {
         var (hearing, stableAfter) = (new ReachabilityTracker(), TimeSpan.FromSeconds(5));

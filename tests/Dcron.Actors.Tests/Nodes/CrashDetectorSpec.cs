@@ -9,7 +9,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>A scheduler node whose connection to an executor node is said to break; nothing downs that node by itself.</summary>
+/// <summary>A scheduler node gets a simulated disassociation from an executor node. Nothing else downs that node.</summary>
 public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "crash", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -24,7 +24,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
         var watch = await StartAsync(new Answer(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
-        // Its clock is a minute ahead, as its last pulse showed, which took 3 ms there and back.
+        // The last pulse showed its clock a minute ahead, with a 3 ms round trip.
         Sys.EventStream.Publish(new NodeClock(Other, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(3)));
         Break();
 

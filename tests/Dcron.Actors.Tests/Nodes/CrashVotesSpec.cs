@@ -7,12 +7,12 @@ namespace Dcron.Actors.Tests.Nodes;
 public sealed class CrashVotesSpec
 {
     private static readonly Incarnation Executor = new(9);
-    // So many that the votes of a few are not most of them.
+    // Enough members that a few votes are not a majority.
     private static readonly Incarnation[] Everybody = [.. Enumerable.Range(1, 40).Select(i => new Incarnation(i))];
 
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    // The schedulers are 1..n. Whose death is voted on, by whom, and how many of the votes make it certain; 0: none do.
+    // The schedulers are 1..n. Columns: n, the suspected node, the voters, and the number of votes that confirms the crash (0 for never).
     [Theory]
     [InlineData(1, 9, new long[] { 1 }, 1)]
     [InlineData(2, 9, new long[] { 1 }, 0)]
@@ -101,7 +101,7 @@ public sealed class CrashVotesSpec
         Assert.Contains(votes.Dead, d => d.Node == new Incarnation(149));
     }
 
-    // As long as nobody decides otherwise, what is found is certified at once.
+    // Certifies a confirmed crash immediately, as happens when nothing else has to approve it.
     private static NodeDied? Add(CrashVotes votes, PortRefused vote, IReadOnlyCollection<Incarnation> schedulers, IReadOnlyCollection<Incarnation> members, DateTimeOffset now)
     {
         var died = votes.Add(vote, schedulers, members, now);

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>The directory of the only node of a cluster.</summary>
+/// <summary>The node directory of a single-node cluster.</summary>
 public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.WithFallback(StrictNode.Settings("cluster")), "directory", output)
 {
     private static readonly Config Node = ConfigurationFactory.ParseString(
@@ -166,7 +166,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         Assert.Equal([null, null], nodes.Select(n => n.Warning));
     }
 
-    // Akka makes members by itself only.
+    // Akka's Member has no public constructor.
     private Member MemberOf(params string[] roles)
     {
         var address = new UniqueAddress(new Address("akka.tcp", Sys.Name, "10.0.0.9", 4053), 99);

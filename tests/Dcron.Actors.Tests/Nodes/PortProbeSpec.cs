@@ -14,7 +14,7 @@ public sealed class PortProbeSpec
     [Fact]
     public async Task A_process_that_accepts_nothing_but_still_has_its_port_is_not_refused()
     {
-        // As one that is stopped: the system takes the connection for it.
+        // As with a frozen process, the kernel completes the connection.
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
 

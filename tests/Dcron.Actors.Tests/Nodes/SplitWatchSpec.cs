@@ -25,7 +25,7 @@ public sealed class SplitWatchSpec : IAsyncLifetime
         foreach (var node in nodes.Values) await node.Terminate();
     }
 
-    // Akka's own resolver ends all that have a part in a broken link: here s1, s2 and e2 as well.
+    // Akka's own resolver would down every node with a broken link: here s1, s2 and e2 too.
     [Fact]
     public async Task Takes_out_the_node_that_some_do_not_hear_and_lets_them_live()
     {

@@ -6,49 +6,49 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>Nodes named s schedule, nodes named e only execute; their order is that of their addresses.</summary>
+/// <summary>Names starting with s are scheduler nodes, and those with e are executors. They are listed in address order.</summary>
 public sealed class SurvivorsSpec
 {
     private const string Eight = "s1 s2 s3 e1 e2 e3 e4 e5";
 
     [Theory]
-    // One that is gone, or cut off: the others live on.
+    // One node is down or cut off, and the others survive.
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s2,s3,e1,e2,e3,e4,e5 > s1")]
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "s1,s2,s3,e2,e3,e4,e5 > e1")]
-    // The part with more scheduler nodes, however many nodes the other has, by what either part knows.
+    // From either side's view, the side with more scheduler nodes wins, regardless of its size.
     [InlineData("s2 s3 e1", "s2,s3,e1 > s1,e2,e3,e4,e5")]
     [InlineData("s2 s3 e1", "s1,e2,e3,e4,e5 > s2,s3,e1")]
-    // Three parts, none of which has most: by the view of each.
+    // Three sides, none with a majority, from each side's view.
     [InlineData("", "s1,e1 > s2,s3,e2,e3,e4,e5", "s2 > s3", "s3 > s2")]
-    // One that has not found out yet is no bridge.
+    // A node that has not detected the partition yet does not connect the sides.
     [InlineData("s1 s2 e1 e2", "s1,s2,e1 > s3,e3,e4,e5")]
     public void Keeps_the_part_with_most_scheduler_nodes(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
 
     [Theory]
-    // An executor that some do not hear: they all hear others that hear it.
+    // Some nodes cannot reach an executor, but they all reach other nodes that can.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1,s2,s3")]
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s2,e3,e4")]
-    // By its own view, which has what others said before it was cut off.
+    // The executor's own view, which includes reports from before it was cut off.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1,s2,s3,e2,e3,e4,e5")]
-    // One link is broken: the executor goes, or of two scheduler nodes the one with the higher address.
+    // One broken link downs the executor, or of two nodes with the same role the one with the higher address.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1")]
     [InlineData("s1 s3 e1 e2 e3 e4 e5", "s1 = s2")]
     [InlineData("s1 s2 s3 e1 e2 e3 e5", "e3 = e4")]
-    // A scheduler node that most others do not hear.
+    // A scheduler node that most others cannot reach.
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 = s2,s3")]
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 = s2,e1,e2,e3,e4,e5")]
-    // Another has crashed meanwhile, and had complained before.
+    // Another node reported a failure and then crashed.
     [InlineData("s1 s2 s3 e3 e4 e5", "e1 = s1,s2", "e2 > e3", "s1,s2,s3,e3,e4,e5 > e2")]
-    // Two scheduler nodes that the third and the executors do not hear: what is less in trouble would be no majority.
+    // Two scheduler nodes are cut off from the rest. The side with fewer broken links would have no majority.
     [InlineData("s1 s2", "s1,s2 = s3,e1,e2,e3,e4,e5")]
     public void Takes_out_the_one_with_the_most_trouble_and_not_all_that_do_not_hear_it(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
 
     [Theory]
-    // It may not hear the answers, and be heard all the same.
+    // A node may receive no responses while others still reach it.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 > s3,e3,e5")]
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 > s1,s2,s3,e2,e3,e4,e5")]
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 > s2,s3")]
-    // As a machine without time for any of its nodes once had it.
+    // Observed on a machine whose nodes were all starved of CPU.
     [InlineData("s1 s2 s3 e3 e5", "e4 > e3,s1,e2,e5,s3", "e1 > e3,e2,e5,s3,e4", "e2 > e3,e5,s3,e4,e1")]
     public void Takes_out_the_one_that_does_not_hear_what_the_others_hear(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
 
@@ -69,7 +69,7 @@ public sealed class SurvivorsSpec
     [Fact]
     public void Keeps_all_where_nobody_that_counts_is_complained_of() => Assert.Equal("e1 e2", Of("e1 e2", "e1 > e7", "e7 > e2", "e1 > e1"));
 
-    // The other part may have seen it come up, or leave.
+    // The other side may have seen the node come up or leave.
     [Theory]
     [InlineData("s1 s2? s3 s4?", "", "s1,s2 > s3,s4")]
     [InlineData("s1? s2 s3?", "", "s1,s3 > s2")]
@@ -81,7 +81,7 @@ public sealed class SurvivorsSpec
         Gen.Select(Gen.Int[1, 5], Gen.Int[0, 4], Gen.Int[0, 255].Array[2], Gen.Bool.Array[81]).Seeded().Sample((schedulers, executors, sides, heard) =>
         {
             var members = Members(string.Join(' ', [.. Enumerable.Range(1, schedulers).Select(i => $"s{i}"), .. Enumerable.Range(1, executors).Select(i => $"e{i}")]));
-            // A clean split: either part knows only what its own members say.
+            // A clean split: each side knows only its own members' reports.
             var split = members.Where((_, i) => (sides[0] >> i & 1) == 1).ToList();
             var others = members.Except(split).ToList();
 
@@ -90,14 +90,14 @@ public sealed class SurvivorsSpec
 
             Assert.True(split.Count == 0 || others.Count == 0 || one.Intersect(split.Select(m => m.Id)).IsEmpty || two.Intersect(others.Select(m => m.Id)).IsEmpty);
 
-            // Anything at all: who lives on hears each other, and has most of the scheduler nodes.
+            // Arbitrary reports: the survivors reach each other and include at least half of the scheduler nodes.
             var any = members.SelectMany((a, i) => members.Where((_, j) => heard[(9 * i) + j]).Select(b => new Unheard(a.Id, b.Id))).Where(u => u.By != u.Of).ToList();
             var survivors = Survivors.Of(members, any, watchers: 9);
             Assert.DoesNotContain(any, u => survivors.Contains(u.By) && survivors.Contains(u.Of));
             Assert.True(survivors.IsEmpty || 2 * members.Count(m => m.Schedules && survivors.Contains(m.Id)) >= schedulers);
         });
 
-    /// <param name="complaints"><c>a,b &gt; c</c>: a and b do not hear c; <c>a = b</c>: neither hears the other.</param>
+    /// <param name="complaints"><c>a,b &gt; c</c> means that a and b cannot reach c. <c>a = b</c> means that neither reaches the other.</param>
     private static string Of(string names, params string[] complaints)
     {
         var members = Members(names);

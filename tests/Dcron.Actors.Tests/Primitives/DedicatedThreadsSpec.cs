@@ -14,7 +14,7 @@ public sealed class DedicatedThreadsSpec
     {
         var system = ActorSystem.Create("dedicated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
         var config = ConfigurationFactory.ParseString($"dedicated-thread-pool {{ thread-count = 1, threadtype = {type} }}");
-        // Akka shuts a dispatcher down by a timer, which can end with the system first. A foreground thread would then outlive the test run.
+        // Akka stops a dispatcher by a timer, which may not fire before the system terminates. A foreground thread would then outlive the test run.
         var pool = new DedicatedThreads(config, system.Dispatchers.Prerequisites).Produce("own");
         var thread = new TaskCompletionSource<(string?, bool)>(TaskCreationOptions.RunContinuationsAsynchronously);
 

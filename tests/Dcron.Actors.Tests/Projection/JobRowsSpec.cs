@@ -8,7 +8,7 @@ namespace Dcron.Actors.Tests.Projection;
 
 public sealed class JobRowsSpec
 {
-    // Blocks are split as they grow and go when they are empty; none of that can be seen.
+    // Blocks split as they grow and are removed when empty, which callers must not notice.
     [Fact]
     public void Is_a_sorted_list_whatever_comes_and_goes()
     {

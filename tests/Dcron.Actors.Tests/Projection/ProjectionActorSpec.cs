@@ -13,7 +13,7 @@ using static Dcron.Actors.Tests.Projection.SomeJobs;
 
 namespace Dcron.Actors.Tests.Projection;
 
-/// <summary>The picture of an api node, with the test in place of the partitions.</summary>
+/// <summary>An API node's read model, with the test acting as the partitions.</summary>
 public sealed class ProjectionActorSpec : TestKit
 {
     private readonly FakeTimeProvider clock = new(Noon);
@@ -220,7 +220,7 @@ public sealed class ProjectionActorSpec : TestKit
         await ShownAsync(p => p.Complete && p.Count == jobs.Length);
     }
 
-    /// <summary>Lets time pass until there is such a picture.</summary>
+    /// <summary>Advances the clock until the read model satisfies the condition.</summary>
     private async Task<JobReadModel> ShownAsync(Func<JobReadModel, bool> isSo)
     {
         for (var steps = 0; !isSo(projection.Current); steps++)

@@ -12,7 +12,7 @@ using static Dcron.Actors.Tests.Projection.SomeJobs;
 
 namespace Dcron.Actors.Tests.Projection;
 
-/// <summary>The picture of an api node beside a real scheduler.</summary>
+/// <summary>An API node's read model with a real scheduler.</summary>
 public sealed class ProjectionSpec(ITestOutputHelper output) : OneNode(output)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -46,7 +46,7 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : OneNode(output)
     private static JobDefinition Definition(string name) =>
         new() { Name = JobId.Of(name), Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)), Work = new NoopWork() };
 
-    /// <summary>As the singleton's proxy: leads to whichever scheduler there is.</summary>
+    /// <summary>Forwards to the current scheduler, like the singleton proxy.</summary>
     private sealed class Proxy : ReceiveActor
     {
         public Proxy(IActorRef scheduler)

@@ -11,10 +11,10 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>Who has no certificate of the cluster neither joins nor sends, and the node goes on as before.</summary>
+/// <summary>A peer without a valid cluster certificate can neither join nor send, and does not disturb the node.</summary>
 public sealed class BadPeersSpec : TlsTest
 {
-    /// <summary>A TLS record that announces more than it brings.</summary>
+    /// <summary>A truncated TLS record.</summary>
     private static readonly byte[] HalfAHello = [0x16, 0x03, 0x03, 0x02, 0x00, 0x01];
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class BadPeersSpec : TlsTest
         await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it sent a frame of 4294967295 bytes");
         await CallAsync(first, member, [2, 0, 0, 0, 255, 255]);
         await first.UntilRefusedAsync("it sent data that is not an Akka remoting frame");
-        // A frame, its delivery, its envelope, and an empty message.
+        // A well-formed frame with a delivery, an envelope and an empty message.
         await CallAsync(first, member, [6, 0, 0, 0, 0x0a, 4, 0x12, 2, 0x12, 0]);
         await first.UntilRefusedAsync("it sent a message before identifying itself");
 
@@ -139,7 +139,7 @@ public sealed class BadPeersSpec : TlsTest
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
         {
-            return; // it has hung up already
+            return; // the node has already disconnected
         }
 
         await UntilHungUpAsync(tls);

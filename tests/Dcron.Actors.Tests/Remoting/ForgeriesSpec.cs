@@ -11,7 +11,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>A node with a good certificate that says more than this allows.</summary>
+/// <summary>A node with a valid certificate claims more than the certificate allows.</summary>
 public sealed class ForgeriesSpec : TlsTest
 {
     [Theory]

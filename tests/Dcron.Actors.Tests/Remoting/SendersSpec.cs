@@ -12,7 +12,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>Who may send which of Dcron's messages, and about whom.</summary>
+/// <summary>Which roles may send each of Dcron's messages, and on whose behalf.</summary>
 public sealed class SendersSpec
 {
     private const string ForAnother = "it impersonates another node";
