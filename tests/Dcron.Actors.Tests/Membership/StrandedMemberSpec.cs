@@ -23,7 +23,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     private readonly KeptList store = new();
 
     [Fact]
-    public async Task An_executor_that_knows_no_live_scheduler_node_ends_so_that_the_new_one_comes_up()
+    public async Task A_stranded_executor_terminates_so_that_the_new_scheduler_can_come_up()
     {
         var (first, second, stranded) = (Cluster.Get(s1), Cluster.Get(s2), Cluster.Get(executor));
         // A long timeout, so that s1 never downs the executor on a slow machine.

@@ -17,7 +17,7 @@ public sealed class UnreachableTrackerSpec
     [InlineData("ba ca xa", "cy", "a")] // even then, one report is not enough
     [InlineData("cx", "", "c")] // only c cannot reach x, so c is at fault
     [InlineData("cx", "xc", "x")] // x's report confirms the broken link
-    public void Counts_what_has_lasted_and_what_bears_it_out(string lasting, string young, string silent)
+    public void Counts_persistent_reports_and_recent_ones_that_confirm_them(string lasting, string young, string silent)
     {
         var (hearing, stableAfter) = (new ReachabilityTracker(), TimeSpan.FromSeconds(5));
         var silence = new UnreachableTracker(Id('b'), hearing, stableAfter, watchers: 9);

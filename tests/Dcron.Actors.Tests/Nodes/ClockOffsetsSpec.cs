@@ -9,7 +9,7 @@ public sealed class ClockOffsetsSpec
     [InlineData(1, -2000, -2010, -2003, -2100, -2001, -2002)]
     [InlineData(0, -2000, -2010, -2003, -2100)]
     [InlineData(0, 0, 0, -9000, -8000, -7000, -6000, -5000, -4000, -3000, -2000, -1000, 0)] // pulses that queued up at a frozen node
-    public void Warns_once_of_a_clock_that_is_off_steadily(int warnings, params int[] milliseconds)
+    public void Warns_once_about_a_steady_clock_offset(int warnings, params int[] milliseconds)
     {
         var (clocks, node) = (new ClockOffsets(), new Incarnation(1));
 

@@ -19,7 +19,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
     private Incarnation Other => new(Cluster.Get(other).SelfUniqueAddress.Uid);
 
     [Fact]
-    public async Task Takes_a_node_whose_port_is_closed_out_of_the_cluster_and_tells_of_its_death_at_once_and_later()
+    public async Task Removes_a_node_with_a_closed_port_and_publishes_and_remembers_its_death()
     {
         var watch = await StartAsync(new Answer(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
@@ -36,7 +36,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
     }
 
     [Fact]
-    public async Task Does_not_date_a_death_back_by_pulses_that_were_long_on_their_way()
+    public async Task Delayed_pulses_do_not_backdate_the_time_of_death()
     {
         await StartAsync(new Answer(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
@@ -48,7 +48,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
     }
 
     [Fact]
-    public async Task Leaves_a_node_alone_whose_port_does_not_refuse()
+    public async Task Keeps_a_node_whose_port_does_not_refuse_connections()
     {
         var probe = new Answer(refused: false);
         var watch = await StartAsync(probe);

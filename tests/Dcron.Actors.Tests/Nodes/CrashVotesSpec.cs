@@ -23,7 +23,7 @@ public sealed class CrashVotesSpec
     [InlineData(3, 3, new long[] { 1, 3, 3 }, 0)]
     [InlineData(3, 9, new long[] { 1, 7, 8 }, 0)]
     [InlineData(5, 5, new long[] { 1, 2, 3 }, 3)]
-    public void A_death_is_certain_when_most_of_all_schedulers_found_the_port_closed(int schedulers, long of, long[] by, int certainWith)
+    public void A_majority_of_schedulers_confirms_a_crash(int schedulers, long of, long[] by, int certainWith)
     {
         var votes = new CrashVotes();
         var members = Enumerable.Range(1, schedulers).Select(i => new Incarnation(i)).ToList();
@@ -35,7 +35,7 @@ public sealed class CrashVotesSpec
     }
 
     [Fact]
-    public void It_is_certain_too_when_most_of_all_nodes_found_the_port_closed_since_one_of_two_schedulers_is_not_most()
+    public void A_majority_of_all_nodes_confirms_a_crash_without_a_scheduler_majority()
     {
         var votes = new CrashVotes();
         Incarnation[] schedulers = [new(1), new(2)];
@@ -47,7 +47,7 @@ public sealed class CrashVotesSpec
     }
 
     [Fact]
-    public void It_is_certain_only_once()
+    public void A_crash_is_confirmed_only_once()
     {
         var votes = new CrashVotes();
         Assert.NotNull(Add(votes, Vote(9, 1), [new Incarnation(1)], Everybody, Noon));
@@ -55,7 +55,7 @@ public sealed class CrashVotesSpec
     }
 
     [Fact]
-    public void What_was_found_on_another_occasion_counts_no_more()
+    public void Expired_votes_do_not_count()
     {
         var votes = new CrashVotes();
         Incarnation[] members = [new(1), new(2), new(3)];
@@ -66,7 +66,7 @@ public sealed class CrashVotesSpec
     }
 
     [Fact]
-    public void It_stopped_by_the_latest_instant_that_a_voter_found()
+    public void The_stop_time_is_the_latest_that_any_voter_reported()
     {
         var votes = new CrashVotes();
         Incarnation[] members = [new(1), new(2), new(3)];
@@ -78,7 +78,7 @@ public sealed class CrashVotesSpec
     }
 
     [Fact]
-    public void When_it_stopped_is_said_by_scheduler_nodes_since_only_they_have_measured_its_clock()
+    public void Only_scheduler_votes_determine_the_stop_time()
     {
         var votes = new CrashVotes();
         Incarnation[] schedulers = [new(1), new(2)];
@@ -92,7 +92,7 @@ public sealed class CrashVotesSpec
     }
 
     [Fact]
-    public void Remembers_the_latest_few()
+    public void Remembers_the_twenty_latest_crashes()
     {
         var votes = new CrashVotes();
         for (var i = 100; i < 150; i++) Add(votes, Vote(i, 1), [new Incarnation(1)], Everybody, Noon);

@@ -34,7 +34,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     private Member Self => Cluster.Get(Sys).State.Members.Single();
 
     [Fact]
-    public async Task Confirms_a_member_with_the_stamp_it_sent_and_the_highest_term_known()
+    public async Task Confirms_a_member_with_its_stamp_and_the_highest_known_term()
     {
         var directory = await StartAsync();
         directory.Tell(new TermKnown(4));
@@ -46,7 +46,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Does_not_confirm_who_is_no_member()
+    public async Task Does_not_confirm_a_non_member()
     {
         var directory = await StartAsync();
 
@@ -74,7 +74,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Learns_of_a_term_from_the_updates()
+    public async Task Learns_the_term_from_published_updates()
     {
         var directory = await StartAsync();
         await AwaitAssertAsync(async () =>
@@ -85,7 +85,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Shows_a_node_with_what_it_says_of_itself_and_how_busy_it_is()
+    public async Task Lists_a_node_with_its_roles_tags_and_load()
     {
         var directory = await StartAsync();
         directory.Tell(Request(Here, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(40), Armed = 3, Running = 2, Queued = 1 });
@@ -101,7 +101,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Believes_the_pulse_that_came_quickest_of_how_a_clock_is_off_and_warns_beyond_half_a_second()
+    public async Task Estimates_clock_offset_from_the_fastest_pulse_and_warns_above_500_ms()
     {
         var directory = await StartAsync();
         foreach (var late in (int[])[0, 300, 900, 2000, 100, 700])
@@ -118,7 +118,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Shows_that_a_node_cannot_be_reached()
+    public async Task Lists_an_unreachable_node_as_unreachable()
     {
         var directory = await StartAsync();
 
@@ -130,7 +130,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Says_which_settings_of_nodes_differ_until_they_are_alike_again()
+    public async Task Warns_while_a_setting_differs_between_nodes()
     {
         var directory = await StartAsync();
         var other = MemberOf("executor", "name:n2", "setting:dcron.limits.cluster=20");
@@ -152,7 +152,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     [Fact]
-    public async Task Shows_and_compares_the_latest_profile_of_a_reloaded_member_in_place_of_its_roles()
+    public async Task A_reloaded_members_latest_profile_overrides_its_roles()
     {
         var directory = await StartAsync();
         var reloaded = new NodeProfile(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=20"]));

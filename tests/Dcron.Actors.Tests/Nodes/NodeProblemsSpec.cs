@@ -26,7 +26,7 @@ public sealed class NodeProblemsSpec
     }
 
     [Fact]
-    public void In_a_large_list_every_affected_node_keeps_its_problem_but_only_the_first_keep_the_cause()
+    public void A_large_list_keeps_all_problems_but_only_the_first_causes()
     {
         var healthy = new NodeView("n", "127.0.0.1:4053", [], NodeRoles.TagsOf([]), "up", null, null, null, null);
         var affected = healthy with { Problems = NodeProblems.Of(shim: "bad", profile: null) };

@@ -9,10 +9,10 @@ public sealed class PortProbeSpec
     private readonly PortProbe probe = new(TimeProvider.System);
 
     [Fact]
-    public async Task A_port_that_nobody_listens_on_is_refused() => Assert.NotNull(await probe.RefusedSinceAsync("127.0.0.1", 1));
+    public async Task A_port_without_a_listener_is_refused() => Assert.NotNull(await probe.RefusedSinceAsync("127.0.0.1", 1));
 
     [Fact]
-    public async Task A_process_that_accepts_nothing_but_still_has_its_port_is_not_refused()
+    public async Task A_listening_port_that_never_accepts_is_not_refused()
     {
         // As with a frozen process, the kernel completes the connection.
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -22,6 +22,6 @@ public sealed class PortProbeSpec
     }
 
     [Fact]
-    public async Task A_host_without_an_address_proves_nothing() =>
+    public async Task An_unresolvable_host_does_not_count_as_refused() =>
         Assert.Null(await probe.RefusedSinceAsync("no-such-host.invalid", 4053));
 }

@@ -27,7 +27,7 @@ public sealed class SplitWatchSpec : IAsyncLifetime
 
     // Akka's own resolver would down every node with a broken link: here s1, s2 and e2 too.
     [Fact]
-    public async Task Takes_out_the_node_that_some_do_not_hear_and_lets_them_live()
+    public async Task Downs_only_the_node_that_several_others_cannot_reach()
     {
         foreach (var deaf in new[] { "s1", "s2", "e2" }) await BreakAsync("e1", deaf);
 

@@ -22,7 +22,7 @@ public sealed class SurvivorsSpec
     [InlineData("", "s1,e1 > s2,s3,e2,e3,e4,e5", "s2 > s3", "s3 > s2")]
     // A node that has not detected the partition yet does not connect the sides.
     [InlineData("s1 s2 e1 e2", "s1,s2,e1 > s3,e3,e4,e5")]
-    public void Keeps_the_part_with_most_scheduler_nodes(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
+    public void Keeps_the_side_with_a_majority_of_scheduler_nodes(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
 
     [Theory]
     // Some nodes cannot reach an executor, but they all reach other nodes that can.
@@ -41,7 +41,7 @@ public sealed class SurvivorsSpec
     [InlineData("s1 s2 s3 e3 e4 e5", "e1 = s1,s2", "e2 > e3", "s1,s2,s3,e3,e4,e5 > e2")]
     // Two scheduler nodes are cut off from the rest. The side with fewer broken links would have no majority.
     [InlineData("s1 s2", "s1,s2 = s3,e1,e2,e3,e4,e5")]
-    public void Takes_out_the_one_with_the_most_trouble_and_not_all_that_do_not_hear_it(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
+    public void Downs_the_node_with_the_most_broken_links_and_not_its_reporters(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
 
     [Theory]
     // A node may receive no responses while others still reach it.
@@ -50,10 +50,10 @@ public sealed class SurvivorsSpec
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 > s2,s3")]
     // Observed on a machine whose nodes were all starved of CPU.
     [InlineData("s1 s2 s3 e3 e5", "e4 > e3,s1,e2,e5,s3", "e1 > e3,e2,e5,s3,e4", "e2 > e3,e5,s3,e4,e1")]
-    public void Takes_out_the_one_that_does_not_hear_what_the_others_hear(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
+    public void Downs_a_node_that_cannot_reach_members_that_others_reach(string survivors, params string[] complaints) => Assert.Equal(survivors, Of(Eight, complaints));
 
     [Fact]
-    public void Believes_any_neighbour_where_not_all_watch_all()
+    public void Trusts_any_report_when_members_monitor_only_some_others()
     {
         var members = Members(Eight);
         Assert.DoesNotContain(Id("s3"), Survivors.Of(members, Read("e1,e2 > s3"), watchers: 2));
@@ -64,20 +64,20 @@ public sealed class SurvivorsSpec
     [InlineData("s1 e1", "s1,e1 > s2")]
     [InlineData("s1", "s2,e1 > s1")]
     [InlineData("s1 e1", "s1 = s2")]
-    public void Keeps_of_two_scheduler_nodes_the_one_with_the_lowest_address(string survivors, string complaint) => Assert.Equal(survivors, Of("s1 s2 e1", complaint));
+    public void Breaks_a_tie_between_scheduler_nodes_by_lowest_address(string survivors, string complaint) => Assert.Equal(survivors, Of("s1 s2 e1", complaint));
 
     [Fact]
-    public void Keeps_all_where_nobody_that_counts_is_complained_of() => Assert.Equal("e1 e2", Of("e1 e2", "e1 > e7", "e7 > e2", "e1 > e1"));
+    public void Ignores_reports_involving_non_members_or_the_reporter_itself() => Assert.Equal("e1 e2", Of("e1 e2", "e1 > e7", "e7 > e2", "e1 > e1"));
 
     // The other side may have seen the node come up or leave.
     [Theory]
     [InlineData("s1 s2? s3 s4?", "", "s1,s2 > s3,s4")]
     [InlineData("s1? s2 s3?", "", "s1,s3 > s2")]
     [InlineData("s1 s2 s3?", "s1 s2", "s1,s2 > s3")]
-    public void Counts_a_scheduler_node_that_joins_or_leaves_against_a_part(string members, string survivors, string complaint) => Assert.Equal(survivors, Of(members, complaint));
+    public void Counts_a_joining_or_leaving_scheduler_node_against_a_side(string members, string survivors, string complaint) => Assert.Equal(survivors, Of(members, complaint));
 
     [Fact]
-    public void Never_lets_two_parts_live_whatever_each_knows() =>
+    public void Never_lets_both_sides_of_a_partition_survive() =>
         Gen.Select(Gen.Int[1, 5], Gen.Int[0, 4], Gen.Int[0, 255].Array[2], Gen.Bool.Array[81]).Seeded().Sample((schedulers, executors, sides, heard) =>
         {
             var members = Members(string.Join(' ', [.. Enumerable.Range(1, schedulers).Select(i => $"s{i}"), .. Enumerable.Range(1, executors).Select(i => $"e{i}")]));

@@ -10,7 +10,7 @@ public sealed class DedicatedThreadsSpec
     [Theory]
     [InlineData("background", true)]
     [InlineData("foreground", false)]
-    public async Task Runs_tasks_on_a_thread_of_the_configured_type_also_after_one_has_failed(string type, bool isBackground)
+    public async Task Uses_the_configured_thread_type_and_survives_a_failed_task(string type, bool isBackground)
     {
         var system = ActorSystem.Create("dedicated", "akka { loglevel = OFF, stdout-loglevel = OFF }");
         var config = ConfigurationFactory.ParseString($"dedicated-thread-pool {{ thread-count = 1, threadtype = {type} }}");

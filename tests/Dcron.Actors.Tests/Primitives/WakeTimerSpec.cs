@@ -20,7 +20,7 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task A_punctual_one_wakes_again_and_again_also_for_an_instant_before_the_one_it_waits_for()
+    public async Task A_punctual_timer_can_be_reset_repeatedly_and_never_fires_early()
     {
         using var punctual = WakeTimer.Punctual(TimeProvider.System, actor.Ref);
         for (var i = 0; i < 3; i++)
@@ -36,7 +36,7 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task Wakes_at_the_instant_and_not_a_moment_before()
+    public async Task Does_not_fire_before_its_time()
     {
         timer.At(Noon.AddSeconds(10).AddTicks(1));
 
@@ -48,7 +48,7 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task Wakes_at_once_for_an_instant_that_is_past()
+    public async Task Fires_immediately_for_a_time_in_the_past()
     {
         timer.At(Noon.AddSeconds(-10));
 
@@ -58,7 +58,7 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task Looks_at_the_time_again_before_a_distant_instant()
+    public async Task Fires_after_the_maximum_wait_for_a_distant_time()
     {
         timer.At(Noon.AddDays(1));
 
@@ -68,7 +68,7 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task Forgets_what_was_asked_before()
+    public async Task Setting_or_clearing_the_time_cancels_the_previous_one()
     {
         timer.At(Noon.AddSeconds(1));
         timer.At(Noon.AddSeconds(5));
@@ -81,7 +81,7 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
-    public async Task Wakes_once()
+    public async Task Fires_only_once()
     {
         timer.At(Noon.AddSeconds(1));
 

@@ -25,11 +25,11 @@ public sealed class JobReadModelSpec
     [InlineData("harl", "charlie")]
     [InlineData("  ", "alpha bravo charlie delta echo")]
     [InlineData("nothing has this", "")]
-    public void Text_finds_what_has_all_of_its_words(string text, string expected) =>
+    public void Text_search_matches_jobs_that_contain_all_words(string text, string expected) =>
         Assert.Equal(expected, Found(JobQuery.All with { Text = text }));
 
     [Fact]
-    public void Each_filter_leaves_out_what_does_not_fit()
+    public void Filters_by_label_state_outcome_and_node()
     {
         Assert.Equal("alpha", Found(JobQuery.All with { Label = new JobLabel("team", "pay") }));
         Assert.Equal("charlie", Found(JobQuery.All with { State = "paused" }));
@@ -49,21 +49,21 @@ public sealed class JobReadModelSpec
     [InlineData(JobSort.Last, true, "bravo alpha delta charlie echo")]
     [InlineData(JobSort.Last, false, "delta alpha bravo charlie echo")]
     [InlineData(JobSort.State, false, "bravo alpha echo charlie delta")]
-    public void Order_is_by_what_is_asked_for_then_by_name_and_without_a_time_last(JobSort sort, bool descending, string expected) =>
+    public void Sorts_by_key_then_name_with_missing_times_last(JobSort sort, bool descending, string expected) =>
         Assert.Equal(expected, Found(JobQuery.All with { Sort = sort, Descending = descending }));
 
     [Fact]
-    public void Running_jobs_are_those_with_an_attempt_that_runs_paused_or_not() => Assert.Equal("bravo charlie", Names(Some.Running));
+    public void Running_jobs_include_paused_jobs_with_a_running_attempt() => Assert.Equal("bravo charlie", Names(Some.Running));
 
     [Fact]
-    public void A_job_is_found_by_its_name_and_another_is_not()
+    public void Finds_a_job_only_by_its_exact_name()
     {
         foreach (var job in Some.Jobs) Assert.Same(job, Some.Find(job.Definition.Name));
         foreach (var name in (string[])["a", "bravo-2", "zulu"]) Assert.Null(Some.Find(JobId.Of(name)));
     }
 
     [Fact]
-    public void Pages_put_together_are_the_whole_list_whichever_way_they_are_asked_for() =>
+    public void Paging_by_offset_or_by_cursor_returns_the_whole_list() =>
         Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3]).Seeded().Sample((count, sort, descending, limit, distinct) =>
         {
             var picture = Picture([.. Enumerable.Range(0, count).Select(i => distinct == 0 ? Job($"j{i}") : Job($"j{i}").NextIn(i % distinct).Ended(Outcome.Failed, i / distinct))]);
@@ -87,7 +87,7 @@ public sealed class JobReadModelSpec
     [Theory]
     [InlineData(false, "charlie delta")]
     [InlineData(true, "alpha")]
-    public void A_page_goes_on_where_the_last_ended_though_that_job_is_gone(bool descending, string expected)
+    public void Paging_continues_after_the_cursors_job_is_deleted(bool descending, string expected)
     {
         var place = new JobPlace(0, JobId.Of("bravo"));
         var left = Picture(Job("alpha"), Job("charlie"), Job("delta"));

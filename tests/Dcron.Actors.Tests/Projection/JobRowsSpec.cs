@@ -10,7 +10,7 @@ public sealed class JobRowsSpec
 {
     // Blocks split as they grow and are removed when empty, which callers must not notice.
     [Fact]
-    public void Is_a_sorted_list_whatever_comes_and_goes()
+    public void Behaves_like_a_sorted_list_under_random_changes()
     {
         var change = Gen.Select(Gen.Int[0, 1500], Gen.Int[0, 3]);
         change.Array[0, 900].Array[1, 8].Seeded().Sample(steps =>

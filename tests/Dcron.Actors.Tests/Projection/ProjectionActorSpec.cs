@@ -33,7 +33,7 @@ public sealed class ProjectionActorSpec : TestKit
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Is_complete_when_every_partition_has_told_all()
+    public async Task Is_complete_once_every_partition_has_sent_all_its_jobs()
     {
         var (first, second) = (Of(0), Of(1));
         Tell(1, second, partition: 1, partitions: 2);
@@ -47,7 +47,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Shows_what_changes_and_what_is_gone()
+    public async Task Applies_updates_and_deletions()
     {
         await KnowsAsync(Job("a"), Job("b"), Job("c"));
 
@@ -59,7 +59,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Shows_what_a_deleted_job_still_runs_until_it_hears_otherwise()
+    public async Task Keeps_a_deleted_jobs_open_executions_until_an_update_clears_them()
     {
         await KnowsAsync(Job("a").On("n1", AttemptState.Running), Job("b"));
         var open = projection.Current.Find(JobId.Of("a"))!.Open;
@@ -73,7 +73,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Knows_what_is_over_and_may_be_recorded_in_part_only()
+    public async Task Tracks_finished_executions_that_may_not_be_fully_recorded()
     {
         await KnowsAsync(Job("a"));
         var (a, gone) = (ExecutionId.Scheduled(JobId.Of("a"), Noon), ExecutionId.Scheduled(JobId.Of("gone"), Noon));
@@ -86,7 +86,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Believes_a_partition_that_says_a_job_is_gone_only_of_its_own_jobs()
+    public async Task A_partition_can_delete_only_its_own_jobs()
     {
         var (mine, others) = (Job("a"), Job("b"));
         Assert.NotEqual(PartitionOf(mine), PartitionOf(others));
@@ -102,7 +102,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Asks_anew_after_a_gap_and_forgets_what_it_is_not_told_again()
+    public async Task Reloads_after_a_gap_and_drops_jobs_that_are_not_resent()
     {
         await KnowsAsync(Job("a"), Job("b"));
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Anew.IsEmpty: true });
@@ -117,7 +117,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Takes_nothing_from_a_scheduler_that_has_been_replaced()
+    public async Task Ignores_updates_from_an_earlier_term()
     {
         await KnowsAsync(Job("a"));
         Tell(1, [Job("b")], term: 4);
@@ -128,7 +128,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Says_since_when_no_scheduler_tells_it_anything()
+    public async Task Reports_since_when_it_is_stale()
     {
         await KnowsAsync(Job("a"));
 
@@ -141,7 +141,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Shows_the_next_due_time_that_lies_ahead()
+    public async Task Drops_next_due_times_that_have_passed()
     {
         await KnowsAsync(Job("a") with { Next = [Noon.AddSeconds(2), Noon.AddSeconds(4)] });
 
@@ -150,7 +150,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Has_what_was_changed_here_before_it_is_read()
+    public async Task A_read_waits_for_changes_made_through_this_node()
     {
         await KnowsAsync(Job("a"));
         projection.NoteChange();
@@ -165,7 +165,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Does_not_keep_a_reader_for_long()
+    public async Task A_read_times_out_with_an_error_or_the_previous_data()
     {
         var first = projection.FreshAsync(Cancel);
         clock.Advance(TimeSpan.FromSeconds(11));
@@ -179,7 +179,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Asks_for_what_is_withheld_when_somebody_looks_and_not_for_each_look()
+    public async Task Requests_withheld_updates_on_a_read_but_not_on_every_read()
     {
         await KnowsAsync(Job("a"));
         actor.Tell(new JobsUpdate(3, 0, 1, ++number, [], []) { Whole = true, Withheld = 100 }, TestActor);

@@ -18,7 +18,7 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : OneNode(output)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Follows_the_scheduler_through_a_takeover_and_has_what_was_just_changed()
+    public async Task Reads_its_own_writes_and_follows_the_scheduler_through_a_failover()
     {
         await JoinAsync();
         await StartDirectoryAsync();

@@ -18,7 +18,7 @@ public sealed class BadPeersSpec : TlsTest
     private static readonly byte[] HalfAHello = [0x16, 0x03, 0x03, 0x02, 0x00, 0x01];
 
     [Fact]
-    public async Task Keeps_out_nodes_in_plain_text_of_another_authority_and_with_an_expired_certificate()
+    public async Task Rejects_plaintext_peers_and_foreign_or_expired_certificates()
     {
         var first = await FoundAsync();
         (NodeCredentials? Credentials, string Why)[] strangers =
@@ -43,7 +43,7 @@ public sealed class BadPeersSpec : TlsTest
     }
 
     [Fact]
-    public async Task Hangs_up_on_callers_without_a_certificate_and_on_what_is_no_frame()
+    public async Task Disconnects_callers_with_no_certificate_or_invalid_frames()
     {
         var first = await FoundAsync();
         var member = Issue("web", "executor").Certificate;
@@ -62,7 +62,7 @@ public sealed class BadPeersSpec : TlsTest
     }
 
     [Fact]
-    public async Task Says_nothing_of_port_probes_and_of_callers_that_die_in_the_handshake_or_keep_silent()
+    public async Task Does_not_log_port_probes_aborted_handshakes_or_idle_connections()
     {
         var first = Start("first", "scheduler", "akka.remote.dot-netty.tcp.connection-timeout = 10m");
         Assert.Null(await new PortProbe(TimeProvider.System).RefusedSinceAsync("127.0.0.1", first.Port));
@@ -78,7 +78,7 @@ public sealed class BadPeersSpec : TlsTest
     }
 
     [Fact]
-    public async Task Outlives_whatever_listens_at_the_port_of_a_dead_member()
+    public async Task Survives_other_listeners_on_a_dead_members_port()
     {
         var first = await FoundAsync();
         var dead = Start("second", "scheduler");

@@ -18,7 +18,7 @@ public sealed class ForgeriesSpec : TlsTest
     [InlineData("""akka.cluster.roles = [executor, scheduler, "name:web"]""", "(Join): it has the role scheduler, which its certificate does not allow")]
     [InlineData("""akka.cluster.roles = [executor, "name:payroll"]""", "(Join): it identifies as 'payroll'")]
     [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not include its host name 127.0.0.2")]
-    public async Task Lets_nobody_join_with_a_role_a_name_or_a_host_that_is_not_in_its_certificate(string lie, string why)
+    public async Task Rejects_a_join_with_an_uncertified_role_name_or_host(string lie, string why)
     {
         var (first, liar) = (await FoundAsync(), Start("web", "executor", lie));
 
@@ -30,7 +30,7 @@ public sealed class ForgeriesSpec : TlsTest
     }
 
     [Fact]
-    public async Task Cuts_off_a_member_whose_false_role_came_by_gossip()
+    public async Task Disconnects_a_member_whose_forged_role_arrived_by_gossip()
     {
         var (liar, honest) = (Start("web", "executor", """akka.cluster.roles = [scheduler, "name:web"]"""), Start("door", "api"));
         await liar.JoinAsync(liar);
@@ -42,7 +42,7 @@ public sealed class ForgeriesSpec : TlsTest
     }
 
     [Fact]
-    public async Task Takes_an_executors_own_reports_and_nothing_else_however_it_is_wrapped()
+    public async Task Accepts_only_an_executors_own_reports_regardless_of_wrapping()
     {
         var (first, web) = (await FoundAsync(), Start("web", "executor"));
         var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
@@ -82,7 +82,7 @@ public sealed class ForgeriesSpec : TlsTest
     }
 
     [Fact]
-    public async Task Creates_no_actor_for_another_node()
+    public async Task Rejects_remote_actor_deployment()
     {
         var first = Start("first", "scheduler");
         var web = Start("web", "executor", """akka.actor.serializers.daemon-create = "Akka.Remote.Serialization.DaemonMsgCreateSerializer, Akka.Remote" """);
@@ -93,7 +93,7 @@ public sealed class ForgeriesSpec : TlsTest
     }
 
     [Fact]
-    public async Task Believes_only_a_scheduler_node_that_it_counts_as_dead()
+    public async Task Accepts_a_quarantine_notice_only_from_a_scheduler_node()
     {
         var (joining, web, first) = (Start("door", "api"), Start("web", "executor"), Start("first", "scheduler"));
         joining.System.EventStream.Subscribe(joining.Inbox, typeof(ThisActorSystemQuarantinedEvent));

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Tests.Remoting;
 public sealed class RefusalLogSpec
 {
     [Fact]
-    public void Lets_no_peer_fill_the_log_or_write_a_line_of_its_own()
+    public void Prevents_log_flooding_and_log_injection_by_peers()
     {
         var (log, clock) = (new KeptLog(), new FakeTimeProvider());
         var refusals = new RefusalLog(log, clock);

@@ -22,14 +22,14 @@ public sealed class SendersSpec
     private static readonly KnownMember[] Members = [new(Payroll, ["executor", "name:payroll"])];
 
     [Fact]
-    public void Every_type_of_the_wire_table_says_who_may_send_it()
+    public void Every_wire_type_has_allowed_sender_roles()
     {
         var unsorted = WireSenders.Roles.Where(row => row.Value is []).Select(row => row.Key.Name).ToList();
         Assert.True(unsorted.Count == 0, $"Put into one of the lists of {nameof(WireSenders)}: {string.Join(", ", unsorted)}.");
     }
 
     [Fact]
-    public void Every_sample_is_refused_of_each_role_that_it_is_not_listed_for() => Assert.All(Samples.All, sample =>
+    public void Every_sample_message_is_rejected_from_unlisted_roles() => Assert.All(Samples.All, sample =>
     {
         var listed = WireSenders.Roles[sample.Value.GetType()];
         Assert.Null(Refuse(NodeRoles.Scheduler, sample.Value));
@@ -38,7 +38,7 @@ public sealed class SendersSpec
     });
 
     [Fact]
-    public void An_executor_speaks_of_its_own_process_alone() => Assert.All(
+    public void An_executor_may_report_only_for_its_own_process() => Assert.All(
         new Func<Incarnation, object>[]
         {
             i => new ReportBatch(1, i, []), i => new RecordAttempts(i, 1, []), i => new LedgerReport(1, i, 0, []), i => new OrdersTaken(1, i, 1),
@@ -49,7 +49,7 @@ public sealed class SendersSpec
         of => Assert.Equal((null, ForAnother), (Refuse("executor", of(Web.Incarnation)), Refuse("executor", of(Payroll.Incarnation)))));
 
     [Fact]
-    public void An_executor_speaks_of_its_own_name_and_attempts_alone() => Assert.All(
+    public void An_executor_may_report_only_its_own_name_and_attempts() => Assert.All(
         new Func<string, object>[]
         {
             node => new PulseRequest(node, Web.Incarnation, 0, DateTimeOffset.UnixEpoch, 0, 0, 0),
@@ -61,7 +61,7 @@ public sealed class SendersSpec
         of => Assert.Equal((null, ForAnother), (Refuse("executor", of("web")), Refuse("executor", of("payroll")))));
 
     [Fact]
-    public void Nobody_joins_gossips_or_watches_for_another() => Assert.All(
+    public void A_node_cannot_join_gossip_or_watch_as_another_node() => Assert.All(
         new Func<NodeProcessId, Content>[]
         {
             p => new Content.Join(p, ["api", "name:web"]), p => new Content.OfProcess("Gossip", p), p => new Content.OfActor("Watch", $"{p.Address}/user"),
@@ -69,7 +69,7 @@ public sealed class SendersSpec
         of => Assert.Equal((null, ForAnother), (Judge("api", of(Web)), Judge("api", of(Payroll)))));
 
     [Fact]
-    public void Nobody_has_two_names_or_the_address_or_the_incarnation_of_another_member()
+    public void Rejects_two_names_or_another_members_address_or_incarnation()
     {
         Assert.NotNull(Judge("api", new Content.Join(Web, ["name:web", "name:payroll"])));
         Assert.Null(GateOf("executor", Web).RefuseAmong(Members));
@@ -78,7 +78,7 @@ public sealed class SendersSpec
     }
 
     [Fact]
-    public void Nobody_gains_a_role_as_a_member_of_its_own_name_with_another_incarnation_or_address() => Assert.All(
+    public void A_node_cannot_gain_a_role_through_another_incarnation_or_address() => Assert.All(
         new[] { Web, Web with { Incarnation = Payroll.Incarnation }, Web with { Address = Payroll.Address } },
         gossiped =>
         {
