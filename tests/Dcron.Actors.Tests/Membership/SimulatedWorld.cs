@@ -322,8 +322,16 @@ internal sealed partial class SimulatedWorld : IBootClock
 
     private string Names(IEnumerable<Incarnation> of) => string.Join(", ", of.Select(p => byProcess[p].Self.Name + p));
 
-    private void Require(bool kept, string otherwise)
+    private void Require(bool condition, string violation)
     {
-        if (!kept) throw new BrokenPromise($"at {(Now - TimeSpan.FromHours(1)).TotalSeconds:0.0} s {otherwise}\n{Story}\n{string.Join('\n', Store.Written.TakeLast(6).Select(w => $"{(w.At - TimeSpan.FromHours(1)).TotalSeconds:0.0} {NameOf(w.By)} {w.List.Number} {w.List.Changes[^1].Kind} {string.Join(", ", w.List.Changes[^1].Nodes.Select(n => n.Name + n.Process))}"))}");
+        if (condition) return;
+        var origin = TimeSpan.FromHours(1);
+        var lastWrites = Store.Written.TakeLast(6).Select(w =>
+        {
+            var change = w.List.Changes[^1];
+            var nodes = string.Join(", ", change.Nodes.Select(n => n.Name + n.Process));
+            return $"{(w.At - origin).TotalSeconds:0.0} {NameOf(w.By)} {w.List.Number} {change.Kind} {nodes}";
+        });
+        throw new BrokenPromise($"at {(Now - origin).TotalSeconds:0.0} s {violation}\n{Story}\n{string.Join('\n', lastWrites)}");
     }
 }
