@@ -10,7 +10,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Storage;
 
-/// <summary>What holds of the list of scheduler nodes in every store that keeps one.</summary>
+/// <summary>Contract tests for every store that holds the membership table.</summary>
 public abstract class MemberStoreSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -67,10 +67,10 @@ public abstract class MemberStoreSpec
         Assert.Equal([new ListBeat(A, 2, true)], (await store.LookAsync(null, Cancel)).Beats);
     }
 
-    /// <summary>A store of its own, with nothing in it.</summary>
+    /// <summary>Opens a new, empty store.</summary>
     protected abstract Task<IMemberStore> OpenAsync();
 
-    /// <summary>The one that was opened last, as another node opens it.</summary>
+    /// <summary>Opens the most recent store again, as another node would.</summary>
     protected abstract Task<IMemberStore> AgainAsync();
 
     private static ListChange Change(string id, ListChangeKind kind, params ImmutableArray<ListedNode> nodes) => new(id, kind, "a", "it is \"new\"", Noon, nodes);

@@ -34,7 +34,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         await store.TidyAsync(Cancel);
         Assert.Null(store.LastEviction);
 
-        // Two bytes each: the limit counts bytes.
+        // Each character takes two bytes, to prove that the limit counts bytes.
         var noisy = Runs(300, new string('é', 40_000)).ConvertAll(run => run with { OutputCut = 7 });
         await store.WriteAsync(noisy, [], Cancel);
         Assert.Equal(noisy[0], await FindAsync(store, noisy[0]));
@@ -190,7 +190,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     private HistoryDatabase Database() => connection is null ? new SqliteHistory(folder) : new PostgreSqlHistory(connection);
 
-    // From the rows themselves, as writes count them, so that it also checks the query that measures.
+    // Sums the row sizes as writes count them, which also cross-checks the measuring query.
     private async Task<long> SizeAsync()
     {
         await using var database = Database();

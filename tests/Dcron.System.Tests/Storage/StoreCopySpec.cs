@@ -18,7 +18,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Dcron.SystemTests.Storage;
 
-/// <summary>The source is what a released version had stored when it was killed.</summary>
+/// <summary>Copies the data that a released version had stored when it was killed.</summary>
 public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly JobId Moved = JobId.Of("moved");
@@ -148,7 +148,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         Assert.Equal(60, (await audit.ReadAsync("job/moved", null, 100, default)).Count);
     }
 
-    // What is hard to copy, in place of the bulk that another test copies.
+    // Replaces the bulk data, which another test copies, with records that are hard to copy.
     private async Task AddAsync()
     {
         Change("journal.db", """
@@ -187,7 +187,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     private NodeConfig On(KeptStore store, params string[] more) => NodeConfig.Load(
         ["single.conf", .. store.Configs], [$"dcron.node.name={StoredJobs.Node}", $"dcron.data-dir={old.Data}", .. store.Settings, .. more], new Hashtable());
 
-    /// <summary>Acts when the copy says these words.</summary>
+    /// <summary>Runs the action when the copy prints a line with this prefix.</summary>
     private sealed class At(string words, Action act) : StringWriter
     {
         public override void WriteLine(string? value)

@@ -12,14 +12,14 @@ using Npgsql;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>A store of one kind in a folder of its own, which can be packed into a file and made again from it. SQLite's lies in the node's data folder, and needs no more.</summary>
+/// <summary>A store in its own directory, which can be archived to a zip file and restored. This base class serves SQLite, whose files are in the data directory.</summary>
 internal class KeptStore : IAsyncDisposable
 {
     public const string KeyFolder = "channel-keys";
 
     public static readonly string[] Kinds = ["sqlite", "postgresql", "etcd"];
 
-    // The directories of a data folder that a node cannot create again.
+    // The subdirectories of the data directory that a node cannot recreate.
     private static readonly string[] KeptFolders = [KeyFolder, StoredCrontabs.Folder, StoredJobs.Node + ".shims"];
 
     protected KeptStore()
@@ -28,7 +28,6 @@ internal class KeptStore : IAsyncDisposable
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
 
-    /// <summary>The data folder of the node.</summary>
     public string Data => Path.Combine(Folder, "data");
 
     public string Answers => Path.Combine(Folder, "answers.json");
@@ -36,10 +35,10 @@ internal class KeptStore : IAsyncDisposable
     /// <summary>The sockets that the writer's shims left behind.</summary>
     public IReadOnlyList<string> ShimSockets { get; private set; } = [];
 
-    /// <summary>As for <c>--config</c>, beside <c>single.conf</c>.</summary>
+    /// <summary>Values for <c>--config</c>, in addition to <c>single.conf</c>.</summary>
     public virtual string[] Configs => [];
 
-    /// <summary>As for <c>--set</c>.</summary>
+    /// <summary>Values for <c>--set</c>.</summary>
     public virtual string[] Settings => [];
 
     public static async Task<KeptStore> StartAsync(string kind, SharedPostgres postgres) => kind switch
@@ -59,7 +58,7 @@ internal class KeptStore : IAsyncDisposable
         await LoadAsync();
     }
 
-    /// <summary>What the node creates again is left out. A zip file cannot hold a socket, so each becomes an empty file.</summary>
+    /// <summary>Archives the store without the directories that a node recreates. A zip file cannot hold a socket, so each becomes an empty file.</summary>
     public async Task PackAsync(string file)
     {
         await SaveAsync();
@@ -85,7 +84,7 @@ internal class KeptStore : IAsyncDisposable
         File.Move(bound, path, overwrite: true);
     }
 
-    // It was the node's process that was killed, not its machine: what it had noted of its work counts as long as the machine runs.
+    // The archive simulates a killed process, not a reboot. The node's start records are valid only within one boot, so give them the current boot ID.
     private async Task BelongToThisBootAsync()
     {
         const string BootId = "/proc/sys/kernel/random/boot_id";
@@ -110,7 +109,7 @@ internal class KeptStore : IAsyncDisposable
 
     protected virtual Task SaveAsync() => Task.CompletedTask;
 
-    /// <summary>As <c>pg_dump</c> writes it.</summary>
+    /// <summary>Archives the database as a <c>pg_dump</c> script.</summary>
     private sealed class InPostgres(string connectionString) : KeptStore
     {
         public override string[] Configs => [TestNode.Conf("postgresql.conf")];
@@ -140,7 +139,7 @@ internal class KeptStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Keys and values, in the order in which they were last written.</summary>
+    /// <summary>Archives the keys and values in modification order.</summary>
     private sealed class InEtcd(EtcdServers etcd) : KeptStore
     {
         private const int KeysInOneTransaction = 100;

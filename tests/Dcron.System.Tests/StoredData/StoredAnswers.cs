@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>What a node answered when its store was kept, by path: a later one answers the same, and perhaps more.</summary>
+/// <summary>A node's API responses by path, recorded with the archived store. Later versions must return the same, but may add fields.</summary>
 internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byPath)
 {
-    // What changes by itself, in any object.
+    // Fields that change over time, which the comparison ignores at any depth.
     private static readonly HashSet<string> Moving = ["state", "next", "nextExcluded", "open", "last", "recent", "waiting", "warnings"];
 
     private IReadOnlyDictionary<string, JsonElement> ByPath { get; } = byPath;
@@ -35,7 +35,7 @@ internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byP
         await JsonSerializer.SerializeAsync(stream, ByPath, new JsonSerializerOptions { WriteIndented = true });
     }
 
-    /// <summary>What is missing from these later answers, or is another than it was; empty: nothing.</summary>
+    /// <summary>Lists the values that are missing or different in the later responses.</summary>
     public IReadOnlyList<string> ChangedIn(StoredAnswers later)
     {
         var changes = new List<string>();

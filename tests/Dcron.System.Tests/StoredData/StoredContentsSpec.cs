@@ -17,7 +17,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>The kept stores from format 2 on contain what <see cref="StoredDataSpec"/> claims to read.</summary>
+/// <summary>Checks that the archived stores from format 2 on contain the data that <see cref="StoredDataSpec"/> claims to read.</summary>
 public sealed class StoredContentsSpec(SharedPostgres postgres)
 {
     private static readonly string[] Partitions = [.. Enumerable.Range(0, StoredFeatures.Partitions).Select(index => $"partition-{index}")];
@@ -41,7 +41,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         foreach (var path in (string[])["/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails"])
             Assert.NotEqual(0, answers.GetProperty(path).GetProperty("items").GetArrayLength());
 
-        // The plugins go by the HOCON; the connection string is only for writing to PostgreSQL.
+        // The plugins are configured by HOCON. The connection string is needed only for writing to PostgreSQL.
         await using (var journal = new TargetJournal(config.Storage with { Journal = null }))
         {
             await AssertJournalAsync(journal);
@@ -149,7 +149,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         return entries;
     }
 
-    // What recovery reads: the latest snapshot and the events after it.
+    // Reads the latest snapshot and the events after it, as recovery does.
     private static async Task<List<Stored>> ReplayedAsync(TargetJournal journal, string stream)
     {
         var snapshot = await journal.LoadAsync(stream, long.MaxValue, Cancel);

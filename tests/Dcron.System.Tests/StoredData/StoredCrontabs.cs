@@ -11,7 +11,7 @@ internal static class StoredCrontabs
 {
     public const string Folder = StoredJobs.Node + ".crontabs";
 
-    /// <summary>The names of the jobs are hashes of the path and the user, so neither can change. All tests write the same content.</summary>
+    /// <summary>Job names are hashes of this path and the user, so neither can change. All tests write the same content.</summary>
     private const string Crontab = "/tmp/dcron-stored-data.crontab";
 
     // The writer runs offline on 2 June at 10:00, and the reader runs on 4 June.
@@ -47,7 +47,7 @@ internal static class StoredCrontabs
         File.Move(next, Crontab, overwrite: true);
     }
 
-    /// <summary>The jobs of the lines.</summary>
+    /// <summary>The names of the jobs that come from crontab lines.</summary>
     public static IReadOnlyList<string> NamesIn(IEnumerable<JsonElement> jobs) =>
         [.. jobs.Where(job => job.TryGetProperty("crontab", out _)).Select(job => job.GetProperty("name").GetString()!)];
 

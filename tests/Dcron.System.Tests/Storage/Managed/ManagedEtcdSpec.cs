@@ -11,7 +11,7 @@ using Etcdserverpb;
 
 namespace Dcron.SystemTests.Storage.Managed;
 
-/// <summary>One node and its etcd.</summary>
+/// <summary>A single node with a managed etcd.</summary>
 public sealed class ManagedEtcdSpec
 {
     [Fact]
@@ -28,7 +28,7 @@ public sealed class ManagedEtcdSpec
         await node.UntilAsync("it is missed", () => node.Log.Contains("etcd exited", StringComparison.Ordinal));
         Assert.Equal("first", await node.GetAsync());
 
-        // What a dcrond leaves that was killed.
+        // Simulate the etcd process that a killed dcrond leaves behind.
         await node.StopAsync();
         Assert.Null(node.Pid);
         var authority = StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow());
@@ -84,7 +84,7 @@ public sealed class ManagedEtcdSpec
         });
         Assert.Equal(EtcdFault.NoSpace, full.Fault);
 
-        // As the plugin does every five minutes.
+        // The plugin compacts like this every five minutes.
         await node.Client.CallAsync("Compact", (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, o));
         await Until.TrueAsync("it takes writes again", async () =>
         {

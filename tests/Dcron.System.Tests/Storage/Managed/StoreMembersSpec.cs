@@ -34,7 +34,7 @@ public sealed class StoreMembersSpec
         Assert.DoesNotContain("cannot tolerate", await c.JoinAsync(a), StringComparison.Ordinal);
         await Task.WhenAll(new[] { a, b, c }.Select(n => n.SaysAsync("3 voting members (a, b, c) and can tolerate 1 failure.")));
 
-        // The client of b was opened when a was all there was.
+        // b's client was opened when a was the only member.
         await a.StopAsync();
         await b.PutAsync("of three");
         Assert.Contains("does not need recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
@@ -42,7 +42,7 @@ public sealed class StoreMembersSpec
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
         Assert.Equal(NodeExitCode.Store, (await b.RunAsync("status")).Code);
 
-        // A cold start, with a new authority.
+        // A cold start with a new certificate authority.
         Assert.Equal(NodeExitCode.Ok, (await b.RunAsync("new-authority", "--yes")).Code);
         File.Copy(b.Folder.Authority, c.Folder.Authority, overwrite: true);
         await b.StartAsync();
@@ -62,7 +62,7 @@ public sealed class StoreMembersSpec
         a.Revoke();
         await d.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
 
-        // As after 'join --replace': the same name, and no data.
+        // Simulate 'join --replace': the same name, but no data.
         await c.StopAsync();
         Directory.Delete(c.Folder.Data, recursive: true);
         await c.StartAsync();
@@ -103,15 +103,15 @@ public sealed class StoreMembersSpec
         await c.StartAsync();
         Assert.Equal("kept", await c.GetAsync());
 
-        // To etcd they are two clusters now, and no client may have both.
+        // b and c are separate etcd clusters after the recovery, and no client may connect to both.
         using var former = new EtcdAdmin(b.Settings);
         b.Settings.Known.Keep(c.Settings.Known.Last);
         await Until.TrueAsync("b refuses c", async () => await former.LookAsync(default) is null && former.Distrust is not null);
 
-        // Whoever listens may be a healthy store, though it answers no look.
+        // Recovery is refused while another member's port is open, because it may be healthy even if its status cannot be read.
         await Assert.ThrowsAsync<StartException>(() => b.RecoverAsync());
 
-        // Had the learner been lost instead.
+        // The opposite case: the learner is lost, and the voter recovers.
         await c.StopAsync();
         await b.RecoverAsync();
         Assert.Equal([b.Settings.ClientUrl], b.Settings.Known.Last.Voters);

@@ -168,7 +168,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         Assert.False(history.RestsFromTrimming(Backup));
     }
 
-    // Who adds a field has to pack it, or to say in PackEntry.IsPlain that an end which has it needs a row; and to carry it in RecordBatches.
+    // A new field must be packed, or PackEntry.IsPlain must require a row for results that have it. RecordBatches must carry it too.
     [Fact]
     public void Knows_every_field_of_a_record() => Assert.Equal(
         "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(' '),

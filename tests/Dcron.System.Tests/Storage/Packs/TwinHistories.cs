@@ -9,10 +9,10 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.SystemTests.Storage.Packs;
 
-/// <summary>Does the same at random to a history of rows and to one that two nodes pack, and holds each answer of one against that of the other.</summary>
+/// <summary>Applies the same random operations to an unpacked history and to one that two nodes pack, and compares all query results.</summary>
 internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistory[] nodes)
 {
-    // Two share a bucket; "a" and "a-1" sort in different ways in SQL and in etcd.
+    // The first two share a bucket. "a" and "a-1" sort differently in SQL and etcd.
     private static readonly JobId[] Jobs =
     [
         Backup, Enumerable.Range(0, 9_999).Select(i => JobId.Of($"größe{i}")).First(job => Shelves.BucketOf(job) == Shelves.BucketOf(Backup)),
@@ -52,7 +52,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     private T Any<T>(params T[] choices) => choices[random.Next(choices.Length)];
 
-    // Few, so that records meet; they move on, over slices and the horizon.
+    // Few distinct values, so that records collide. They advance with the step, across time slices and the packing horizon.
     private DateTimeOffset AnyDue() => Noon.AddSeconds((50 * ((step / 3) - random.Next(7))) + random.Next(2));
 
     private DateTimeOffset AnyInstant() => AnyDue().AddMilliseconds(Any(0, 0, -1, 500, 1_500));
