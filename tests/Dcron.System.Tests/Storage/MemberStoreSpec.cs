@@ -21,7 +21,7 @@ public abstract class MemberStoreSpec
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Gives_back_what_was_written_last()
+    public async Task Returns_the_last_written_table()
     {
         await using var store = await OpenAsync();
         Assert.Equal((null, true, 0), await store.LookAsync(null, Cancel) is var first ? (first.List, first.IsNew, first.Beats.Length) : default);
@@ -37,7 +37,7 @@ public abstract class MemberStoreSpec
     }
 
     [Fact]
-    public async Task Takes_one_of_several_lists_that_would_follow_the_same()
+    public async Task Accepts_only_one_of_several_concurrent_updates()
     {
         await using var store = await OpenAsync();
         await store.LookAsync(null, Cancel);
@@ -53,7 +53,7 @@ public abstract class MemberStoreSpec
     }
 
     [Fact]
-    public async Task Keeps_the_last_sign_of_life_of_each_node_until_it_is_forgotten()
+    public async Task Keeps_the_latest_heartbeat_of_each_node_until_it_is_removed()
     {
         await using var store = await OpenAsync();
         await store.LookAsync(new ListBeat(A, 1, Belongs: false), Cancel);
@@ -108,7 +108,7 @@ public sealed class PostgreSqlMemberStoreSpec(SharedPostgres postgres) : MemberS
     private string database = "";
 
     [Fact]
-    public async Task Takes_over_a_table_of_beats_that_does_not_count_them()
+    public async Task Migrates_a_heartbeat_table_that_lacks_the_counter_column()
     {
         var (own, cancel) = (new ListBeat(new ListedNode(new Incarnation(1), "a", "a:4053"), 1, Belongs: true), TestContext.Current.CancellationToken);
         await using var store = await OpenAsync();

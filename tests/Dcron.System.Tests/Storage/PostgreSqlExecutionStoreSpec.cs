@@ -19,7 +19,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     }
 
     [Fact]
-    public async Task Says_when_the_password_is_wrong_without_repeating_it()
+    public async Task Reports_a_wrong_password_without_revealing_it()
     {
         var server = await postgres.ServerAsync();
         var error = await FailureAsync(server.ConnectionString(password: "hunter2"));
@@ -29,14 +29,14 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     }
 
     [Fact]
-    public async Task Says_when_the_database_does_not_exist()
+    public async Task Reports_a_missing_database()
     {
         var error = await FailureAsync((await postgres.ServerAsync()).ConnectionString("nowhere"));
         Assert.Contains("database nowhere cannot be opened: the database does not exist. Create it (createdb nowhere)", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Says_when_no_server_answers()
+    public async Task Reports_an_unreachable_server()
     {
         var error = await FailureAsync("Host=127.0.0.1;Port=1;Username=dcron;Password=hunter2;Database=dcron");
         Assert.Contains("PostgreSQL at 127.0.0.1:1, database dcron cannot be reached", error.Message, StringComparison.Ordinal);
@@ -49,7 +49,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     [InlineData("Host=db;Port=hunter2")]
     [InlineData("hunter2")]
     [InlineData("postgres://dcron:hunter2@db/dcron")]
-    public void Says_when_the_text_is_no_connection_string_without_repeating_it(string text)
+    public void Reports_an_invalid_connection_string_without_revealing_it(string text)
     {
         var error = Assert.Throws<StoreUnavailableException>(() => SqlExecutionStore.OnPostgreSql(text));
         Assert.Contains("dcron.postgresql.connection-string is not a valid PostgreSQL connection string", error.Message, StringComparison.Ordinal);

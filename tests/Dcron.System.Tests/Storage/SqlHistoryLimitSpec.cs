@@ -48,7 +48,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Without_output_the_oldest_runs_and_skips_go_and_the_gap_is_recorded(string kind)
+    public async Task Without_output_evicts_the_oldest_runs_and_skips_and_records_the_gap(string kind)
     {
         await using var store = await OpenAsync(kind, 1_000_000);
         var (runs, skipper) = (Runs(25_000, ""), JobId.Of("skipper"));
@@ -70,7 +70,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task There_is_no_limit_by_default_and_a_new_one_applies_after_a_restart_without_any_write(string kind)
+    public async Task Is_unlimited_by_default_and_applies_a_new_limit_on_restart_without_writes(string kind)
     {
         await using (var unlimited = await OpenAsync(kind, 0))
         {
@@ -103,7 +103,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     }
 
     [Fact]
-    public async Task Two_nodes_that_write_and_evict_at_once_keep_one_limit_and_cut_each_output_once()
+    public async Task Two_concurrent_nodes_share_one_limit_and_remove_each_output_once()
     {
         await using var first = await OpenAsync("postgresql", 2_000_000);
         await using var second = await OpenAsync("postgresql", 2_000_000);
@@ -123,7 +123,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Rows_make_room_for_packs(string kind)
+    public async Task Evicts_rows_to_make_room_for_packs(string kind)
     {
         await using var history = new PackedHistory(await OpenAsync(kind, 200_000), TimeProvider.System);
         await history.WriteAsync(Runs(150, new string('x', 1_000)), [], Cancel);
@@ -145,7 +145,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task An_eviction_that_fails_gives_the_cause_and_is_repeated(string kind)
+    public async Task A_failed_eviction_reports_the_cause_and_is_retried(string kind)
     {
         await using var store = await OpenAsync(kind, 100_000);
         await store.WriteAsync(Runs(1_000, ""), [], Cancel);

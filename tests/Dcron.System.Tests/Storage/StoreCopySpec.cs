@@ -39,7 +39,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_has_moved_to_an_etcd_of_its_own_answers_as_before()
+    public async Task A_node_migrated_to_a_managed_etcd_returns_the_same_responses()
     {
         var ports = FreePorts.Next(4);
         string[] store = ["dcron.store.etcd.run=on", $"dcron.store.etcd.client-port={ports[2]}", $"dcron.store.etcd.peer-port={ports[3]}"];
@@ -66,7 +66,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     [Theory]
     [InlineData("etcd")]
     [InlineData("postgresql")]
-    public async Task An_interrupted_copy_lets_no_node_start_and_the_next_takes_everything(string kind)
+    public async Task An_interrupted_copy_blocks_node_startup_and_a_retry_copies_everything(string kind)
     {
         await using var server = await KeptStore.StartAsync(kind, postgres);
         var to = On(server);
@@ -94,7 +94,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_cannot_be_copied_is_said_before_a_store_is_touched()
+    public async Task Reports_failed_preconditions_before_touching_a_store()
     {
         var to = On(old, "dcron.store.etcd.run=on", "dcron.history.etcd.max-size=1MiB", $"dcron.store.etcd.program={old.Folder}/none");
         await AddAsync();

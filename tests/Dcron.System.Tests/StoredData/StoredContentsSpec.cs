@@ -31,7 +31,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     [InlineData(StoreFormat.V3, "sqlite")]
     [InlineData(StoreFormat.V3, "postgresql")]
     [InlineData(StoreFormat.V3, "etcd")]
-    public async Task A_format_holds_something_of_every_kind(StoreFormat format, string kind)
+    public async Task Each_archive_contains_every_kind_of_stored_data(StoreFormat format, string kind)
     {
         await using var store = await KeptStore.StartAsync(kind, postgres);
         await store.UnpackAsync(StoredDataMaker.PathOf($"{format:D}", kind + ".zip"));

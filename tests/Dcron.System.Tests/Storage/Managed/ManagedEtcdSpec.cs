@@ -15,7 +15,7 @@ namespace Dcron.SystemTests.Storage.Managed;
 public sealed class ManagedEtcdSpec
 {
     [Fact]
-    public async Task Is_started_again_adopted_renewed_moved_and_brought_back_from_a_snapshot()
+    public async Task Etcd_survives_restart_adoption_certificate_renewal_port_change_and_snapshot_restore()
     {
         await using var node = new StoreNode("a", "dcron.store.etcd.snapshots=2");
         await node.JoinAsync(null);
@@ -68,7 +68,7 @@ public sealed class ManagedEtcdSpec
     }
 
     [Fact]
-    public async Task Starts_with_a_certificate_that_has_expired_and_gets_over_a_full_database()
+    public async Task Starts_with_an_expired_certificate_and_recovers_from_a_full_database()
     {
         await using var node = new StoreNode("a", "akka.persistence.etcd.quota=4MiB", "dcron.store.etcd.snapshots=0");
         var then = node.GetUtcNow().AddDays(-200);
@@ -100,7 +100,7 @@ public sealed class ManagedEtcdSpec
     [InlineData("hello", "does not appear to be etcd")]
     [InlineData("etcd Version: 3.4.23", "is etcd 3.4, but the cluster's store runs etcd 3.5")]
     [InlineData("etcd Version: 3.7.0", "is etcd 3.7, but the cluster's store runs etcd 3.5")]
-    public async Task A_program_that_will_not_do_is_refused_before_anything_is_written(string? says, string expected)
+    public async Task An_unsuitable_etcd_binary_is_rejected_before_anything_is_written(string? says, string expected)
     {
         await using var first = new StoreNode("a");
         StoreSetup.Write(first.Config.Storage, StoreSetup.Found());
@@ -119,7 +119,7 @@ public sealed class ManagedEtcdSpec
     }
 
     [Fact]
-    public async Task A_taken_port_and_missing_or_damaged_files_are_named()
+    public async Task Reports_a_port_in_use_and_missing_or_corrupt_files()
     {
         await using var node = new StoreNode("a");
         using var other = new TcpListener(IPAddress.Loopback, node.Settings.PeerPort);
@@ -141,7 +141,7 @@ public sealed class ManagedEtcdSpec
     [InlineData("akka.persistence.journal.sql.provider-name=PostgreSQL.13", "the journal is in PostgreSQL")]
     [InlineData("dcron.store.etcd.peer-port=2379", "needs two ports")]
     [InlineData("dcron.store.etcd.client-port=0", "client-port")]
-    public void Settings_that_contradict_it_are_refused(string setting, string expected)
+    public void Rejects_settings_that_conflict_with_a_managed_etcd(string setting, string expected)
     {
         using var loading = new Loading();
 

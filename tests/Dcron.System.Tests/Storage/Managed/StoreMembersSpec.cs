@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Storage.Managed;
 public sealed class StoreMembersSpec
 {
     [Fact]
-    public async Task Grows_to_three_starts_cold_replaces_the_dead_and_recovers_from_the_last()
+    public async Task Grows_to_three_cold_starts_replaces_dead_members_and_recovers_from_one()
     {
         await using StoreNode a = new("a"), b = new("b"), c = new("c"), d = new("d");
         Assert.Contains("cannot tolerate a failure yet", await a.JoinAsync(null), StringComparison.Ordinal);
@@ -80,7 +80,7 @@ public sealed class StoreMembersSpec
     }
 
     [Fact]
-    public async Task The_second_of_two_takes_over_from_a_revoked_first_and_can_be_recovered_after_a_dead_one()
+    public async Task A_learner_replaces_a_revoked_voter_and_can_be_recovered_without_a_dead_one()
     {
         await using StoreNode a = new("a"), b = new("b"), c = new("c");
         await a.JoinAsync(null);

@@ -33,7 +33,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     [InlineData("sqlite", 100)]
     [InlineData("postgresql", 25)]
     [InlineData("etcd", 10)]
-    public async Task Answers_as_if_every_end_had_a_row(string kind, int steps)
+    public async Task Returns_the_same_results_as_an_unpacked_history(string kind, int steps)
     {
         for (var seed = 1; seed <= int.Parse(Environment.GetEnvironmentVariable("DCRON_PACK_SEEDS") ?? "1"); seed++)
         {
@@ -62,7 +62,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Misses_no_end_while_nodes_write_fold_and_trim_at_once(string kind)
+    public async Task Loses_no_result_during_concurrent_writes_compaction_and_trimming(string kind)
     {
         await using var one = Packing(await OpenAsync(kind));
         var (other, third) = (Packing(one.Rows), Packing(one.Rows));
@@ -86,7 +86,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Replaces_no_pack_that_another_has_changed(string kind)
+    public async Task Does_not_replace_a_pack_that_was_changed_concurrently(string kind)
     {
         await using var rows = await OpenAsync(kind);
         await rows.Packs.ReplaceAsync([], [.. Enumerable.Range(0, IPackStore.MaxReplaced).Select(id => new Pack(7, 1, 2, id, new byte[1]))], default);
@@ -102,7 +102,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     }
 
     [Fact]
-    public async Task Shuts_out_the_release_before_only_when_there_are_many_ends_and_none_of_its_nodes()
+    public async Task Raises_the_schema_version_only_under_load_and_with_all_nodes_upgraded()
     {
         var connection = await postgres.CreateDatabaseAsync();
         var allAreNew = false;
@@ -129,7 +129,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task The_oldest_packed_ends_go_when_they_take_half_of_the_room_but_no_last_run(string kind)
+    public async Task Evicts_the_oldest_packed_results_above_half_the_limit_but_keeps_last_runs(string kind)
     {
         await using var history = Packing(await OpenAsync(kind, maxBytes: 10_000));
         var monthly = Plain(0, JobId.Of("monthly"));
@@ -149,7 +149,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     }
 
     [Fact]
-    public async Task A_long_history_takes_a_few_bytes_an_end_and_is_read_from_both_sides()
+    public async Task A_long_history_takes_few_bytes_per_result_and_is_readable_from_both_ends()
     {
         const int ends = 130_000;
         await using var history = Packing(await OpenAsync("sqlite"));
@@ -170,7 +170,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
     // A new field must be packed, or PackEntry.IsPlain must require a row for results that have it. RecordBatches must carry it too.
     [Fact]
-    public void Knows_every_field_of_a_record() => Assert.Equal(
+    public void Packing_accounts_for_every_record_field() => Assert.Equal(
         "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(' '),
         typeof(AttemptRecord).GetProperties().Concat(typeof(AttemptResult).GetProperties()).Select(p => p.Name).Order(StringComparer.Ordinal));
 
