@@ -25,10 +25,7 @@ using Xunit.v3;
 
 namespace Dcron.SystemTests;
 
-/// <summary>
-/// Runs the collections in a fixed order, and up to twice as many as usual while the processors have time to spare. xunit's own runner keeps no
-/// order. A fixed number either leaves the processors idle while specs wait, or slows every spec, whose nodes then cost CPU time for longer.
-/// </summary>
+/// <summary>Runs test collections in a fixed order, which xunit's own runner does not, and up to doubles the parallelism while CPUs are idle. Fixed parallelism either leaves CPUs idle while specs wait, or slows every spec, so that its nodes use CPU for longer.</summary>
 public sealed class SideBySide : XunitTestFramework
 {
     private const int BusyPercent = 85;

@@ -16,7 +16,7 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
         (await person.GetAsync("/me")).Is(200, "a client certificate");
         person.Origin = null;
         (await person.PostAsync("/api/jobs/web-shop/resume")).Is(200);
-        // Pages of this machine may call Dkron's API.
+        // CORS allows localhost pages to call the Dkron API.
         person.Origin = "http://localhost:3000";
         (await person.PostAsync("/v1/jobs/web-shop/toggle")).Is(401);
     }

@@ -19,10 +19,7 @@ namespace Dcron.SystemTests.SignIn;
 [CollectionDefinition(ClosedCluster.Name)]
 public sealed class ClosedCollection : ICollectionFixture<ClosedCluster>;
 
-/// <summary>
-/// Two nodes of init and join inside this process, the second with the role api alone and as behind a proxy, and every way to sign in.
-/// The teams web and db each have a job that has failed and one that was deleted.
-/// </summary>
+/// <summary>Two in-process nodes, set up by <c>init</c> and <c>join</c>, with all sign-in methods enabled. The second is API-only and configured for a reverse proxy. The teams web and db each have one failed job and one deleted job.</summary>
 public sealed class ClosedCluster : IAsyncLifetime
 {
     public const string Name = "Sign-in";
@@ -45,7 +42,7 @@ public sealed class ClosedCluster : IAsyncLifetime
 
     public Visitor Admin { get; private set; } = null!;
 
-    /// <summary>The execution of each team, fit for an address.</summary>
+    /// <summary>Each team's URL-encoded execution ID.</summary>
     public Dictionary<string, string> Runs { get; } = [];
 
     private string Ways => $$"""
@@ -86,10 +83,10 @@ public sealed class ClosedCluster : IAsyncLifetime
     public async Task<string> TokenAsync(string name, string role, string? team = null) =>
         (await SendAsync(HttpMethod.Post, "/api/tokens", new { name, role, labels = team is null ? new object() : new { team } }))["token"];
 
-    /// <param name="line">Of an invitation.</param>
+    /// <param name="line">The output of <c>dcron node invite</c>.</param>
     public Task JoinAsync(string name, string line) => JoinVerb.RunAsync(Call(name), line.Split()[2], line.Split()[3], false, CancellationToken.None);
 
-    /// <summary>Tells the first node that the sessions of that name end in a moment: its clock cannot be set.</summary>
+    /// <summary>Makes the user's sessions expire shortly on the first node, whose clock cannot be advanced.</summary>
     public void Expire(string name)
     {
         var (copy, soon) = (nodes[0].Services.GetRequiredService<TokenCopy>(), TimeProvider.System.GetUtcNow().AddMilliseconds(200));
@@ -100,7 +97,7 @@ public sealed class ClosedCluster : IAsyncLifetime
     public Task UntilAuditedAsync(string query) =>
         Until.TrueAsync($"the audit has {query}", async () => (await Admin.GetAsync("/api/audit?" + query)).Is(200)["items"] != "[]");
 
-    /// <summary>An empty page of a browser that knows the first node's key.</summary>
+    /// <summary>Opens a blank page in a browser that trusts the first node's key.</summary>
     public async Task<UiPage> OpenAsync()
     {
         var key = SHA256.HashData(Config(0).Trust!.Certificate.PublicKey.ExportSubjectPublicKeyInfo());

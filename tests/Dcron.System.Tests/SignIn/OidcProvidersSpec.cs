@@ -154,7 +154,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     public async Task A_machine_with_too_many_groups_is_told_so() =>
         Assert.Contains("sent a link in place of the claim 'groups'", await CallAsync(provider.Sign(Overage, Audience)), StringComparison.Ordinal);
 
-    /// <returns>The caller's name, or the refusal.</returns>
+    /// <returns>The caller's name, or the rejection message.</returns>
     private async Task<string> CallAsync(string jwt)
     {
         var http = Request("/api/whoami");
@@ -163,7 +163,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
         return proof.Refusal ?? proof.Caller!.Name;
     }
 
-    /// <returns>The person's name, or the refusal.</returns>
+    /// <returns>The user's name, or the rejection message.</returns>
     private async Task<string> SignInAsync(string idToken)
     {
         var begin = Request("/sign-in/oidc");

@@ -16,7 +16,7 @@ using static OpenIddict.Server.OpenIddictServerEvents;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>A provider of OpenID Connect that demands PKCE and the client's secret. Clients and people are in this file, in place of a database.</summary>
+/// <summary>An OpenID Connect provider that requires PKCE and the client secret. Its clients and users are hard-coded.</summary>
 public sealed class OpenIddictServer(int port) : IAsyncDisposable
 {
     public const string Client = "dcron";
@@ -33,7 +33,7 @@ public sealed class OpenIddictServer(int port) : IAsyncDisposable
 
     private WebApplication? app;
 
-    /// <summary>By a name, so that for a browser it is another site than the nodes.</summary>
+    /// <summary>Uses a host name, so that browsers treat the provider and the nodes as different sites.</summary>
     public string Issuer { get; } = $"http://localhost:{port}/";
 
     public RsaSecurityKey Key { get; } = new(RSA.Create(2048)) { KeyId = "first" };
@@ -50,7 +50,7 @@ public sealed class OpenIddictServer(int port) : IAsyncDisposable
         await app.StartAsync();
     }
 
-    /// <summary>What a machine gets for its credentials.</summary>
+    /// <summary>Requests an access token with the client credentials flow.</summary>
     public async Task<string> AccessTokenAsync(string client)
     {
         using var http = new HttpClient();

@@ -2,7 +2,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>Signing in with a token, the cookie that comes of it, and signing out.</summary>
+/// <summary>Token sign-in, the session cookie and sign-out.</summary>
 [Collection(ClosedCluster.Name)]
 public sealed class SessionSpec(ClosedCluster cluster)
 {

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>Keeps cookies as a browser does, and follows no redirect. Each has a loopback address of its own, since failures are counted by address.</summary>
+/// <summary>An HTTP client that keeps cookies and follows no redirects. Each has its own loopback address, because sign-in failures are counted per address.</summary>
 public sealed class Visitor : IDisposable
 {
     private static int count = 1;
@@ -29,7 +29,7 @@ public sealed class Visitor : IDisposable
 
     public CookieContainer Cookies { get; } = new();
 
-    /// <summary>The page that its posts are of; null: they name none.</summary>
+    /// <summary>The Origin header of requests other than GET. Null to omit it.</summary>
     public string? Origin { get; set; }
 
     public string? Bearer { get; set; }
@@ -41,7 +41,7 @@ public sealed class Visitor : IDisposable
     public Task<Answer> SignInAsync(string token, string query = "") =>
         SendAsync(HttpMethod.Post, "/sign-in" + query, new FormUrlEncodedContent([new("token", token)]));
 
-    /// <summary>Kind, name, role and labels; or the status and why not.</summary>
+    /// <summary>The caller's kind, name, role and labels, or the error's status and detail.</summary>
     public async Task<string> WhoAsync(string node = "")
     {
         var answer = await GetAsync(node + "/api/whoami");
@@ -53,7 +53,7 @@ public sealed class Visitor : IDisposable
     public async Task<Answer> SendAsync(HttpMethod method, string path, HttpContent? body = null)
     {
         using var request = new HttpRequestMessage(method, path) { Content = body };
-        // The node closes the connection when it refuses a large body, and a client that is still sending would not read the answer.
+        // The node closes the connection when it rejects a large body, so a client that is still sending would miss the response.
         if (body?.Headers.ContentLength > 16 * 1024) request.Headers.ExpectContinue = true;
         if (method != HttpMethod.Get && Origin is not null) request.Headers.Add("Origin", Origin);
         if (Bearer is not null) request.Headers.Add("Authorization", "Bearer " + Bearer);

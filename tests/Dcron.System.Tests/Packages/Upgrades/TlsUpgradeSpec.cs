@@ -9,14 +9,14 @@ public sealed class TlsUpgradeSpec() : TlsUpgrade(managedEtcd: false);
 [Trait("tier", "release")]
 public sealed class TlsUpgradeOnManagedEtcdSpec() : TlsUpgrade(managedEtcd: true);
 
-/// <summary>The rolling upgrade from the newest release and the rollback. Each node adopts its commands and watches a crontab, and none is drained.</summary>
+/// <summary>Tests a rolling upgrade from the latest release, and the rollback. Nodes are not drained: each adopts its commands and watches a crontab.</summary>
 public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
 {
     private const int MisfireSeconds = 60;
 
     private readonly Scratch gates = new();
 
-    // A crontab line skips due times that are a minute late. This stays empty unless a busy machine needs that long to restart a node.
+    // Due times that a crontab line may skip for being a minute late. Empty unless a node takes that long to restart on a busy machine.
     private readonly List<long> misfires = [];
     private Store? etcd;
     private TlsCluster cluster = null!;
@@ -38,7 +38,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         var (throughout, acrossUpgrade) = (await StartCommandsAsync("throughout"), await StartCommandsAsync("upgrade"));
         var from = Ticks.Now + 1;
 
-        // In this order, each release schedules for API nodes and executors of the other.
+        // This order makes each release schedule for the other release's API nodes and executors.
         await ReplaceAsync(today, cluster.Worker, last);
         await cluster.AssertWorksAsync(scheduler: first, first, last);
         await last.DoctorSaysAsync($"{OldRelease.Third.Version} on a", "Storage format 3");
@@ -91,7 +91,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
         Assert.NotNull((await upgraded.Api.GetAsync(job))["paused"]);
 
-        // That scheduler skips missed due times only by policy, so the policy is changed for the moment of the resume.
+        // The old scheduler skips missed due times only by policy, so the resume changes the policy temporarily.
         await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
         var enabled = await upgraded.Api.GetAsync(job);
         Assert.Equal((null, "all"), (enabled["paused"], $"{enabled["misfire"]!["policy"]}"));
@@ -100,7 +100,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         Assert.Contains("Upgrade it first", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Starts a command on every node. It waits for its gate, and then prints the program of its parent, which is the shim.</summary>
+    /// <summary>Starts a command on every node. Each waits for the gate file, then prints the executable of its parent, the shim.</summary>
     private async Task<Commands> StartCommandsAsync(string name)
     {
         var gate = gates.PathOf(name);
@@ -129,7 +129,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         static IEnumerable<JsonNode> Attempts(JsonNode run) => run["attempts"]!.AsArray().OfType<JsonNode>();
     }
 
-    // A line that a release names differently would still run, but its history would be split between two jobs.
+    // If a release named a line differently, the line would still run, but its history would be split between two jobs.
     private async Task AssertLinesKeptTheirJobsAsync(long from, long through)
     {
         var api = cluster.Schedulers[0].Api;

@@ -3,7 +3,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>PowerShell runs build.ps1 and bash runs build.sh, in a folder where dotnet only notes how it is called. Both have to do the same.</summary>
+/// <summary>Checks that build.ps1 and build.sh behave alike, with a <c>dotnet</c> stub that logs its calls.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class BuildScriptSpec : IDisposable
 {
@@ -32,7 +32,7 @@ public sealed class BuildScriptSpec : IDisposable
         ];
         var calls = (from code in new[] { 0, 3 } from line in lines select (Code: code, Line: line)).ToList();
 
-        // In one session, as a person works: a verb that left a variable behind would show in the next.
+        // All verbs run in one shell session, so a variable that one of them leaks shows up in the next.
         var ofBash = await NotesAsync("bash", calls.Select(c => $"FAIL_WITH={c.Code} clone/build.sh {c.Line}; echo \"{c.Line}: $?\" >>$NOTES"));
         var ofPowerShell = await NotesAsync(
             PowerShell.Here, calls.Select(c => $"$env:FAIL_WITH = {c.Code}; clone/build.ps1 {c.Line}; \"{c.Line}: $LASTEXITCODE\" >>$env:NOTES"));
@@ -86,11 +86,11 @@ public sealed class BuildScriptSpec : IDisposable
     private async Task<string[]> NotesAsync(string shell, IEnumerable<string> lines)
     {
         var (notes, variables) = (scratch.PathOf(Path.GetFileName(shell)), PowerShell.Quiet);
-        // What the script that runs these tests has set would hide that one of the two does not set it.
+        // Clear inherited variables, which would hide that one of the scripts fails to set them.
         foreach (var name in Environment.GetEnvironmentVariables().Keys.Cast<string>())
             if (name.Split('_') is ["DCRON", ..] or ["DOTNET", not "ROOT", ..]) variables[name] = null;
         (variables["NOTES"], variables["HOME"]) = (notes, scratch.Folder);
-        // Not before: PowerShell itself is started by the real one.
+        // Put the stub on PATH only inside the shell, because PowerShell itself needs the real dotnet to start.
         var path = shell == "bash" ? "PATH=$PWD/clone/bin:$PATH" : "$env:PATH = \"$PWD/clone/bin:$env:PATH\"";
         await new Command(shell, "-c", string.Join('\n', lines.Prepend(path))) { Folder = scratch.Folder, Variables = variables }.OutputAsync();
         return await File.ReadAllLinesAsync(notes);

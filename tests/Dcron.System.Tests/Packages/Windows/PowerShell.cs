@@ -1,17 +1,17 @@
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>The PowerShell that <c>./build.sh deps</c> has fetched. Its package has the one for Windows, too.</summary>
+/// <summary>The PowerShell that <c>./build.sh deps</c> downloads. Its package includes the Windows build.</summary>
 internal static class PowerShell
 {
     private static readonly string Folder = TestCache.PathOf("powershell");
 
     public static string Here => Path.Combine(Folder, "pwsh");
 
-    /// <summary>It is to call nobody.</summary>
+    /// <summary>Disables telemetry and update checks.</summary>
     public static Dictionary<string, string?> Quiet => new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
 
-    /// <summary>The package has no runtime, so it gets that of Dcron.</summary>
-    /// <returns>The variables by which a job finds it.</returns>
+    /// <summary>Installs PowerShell under Wine. Its package has no .NET runtime, so it uses Dcron's.</summary>
+    /// <returns>The environment variables that a job needs to run it.</returns>
     public static Dictionary<string, string?> Install(Wine wine, string to)
     {
         var own = Path.GetDirectoryName(Directory.GetFiles(Folder, "pwsh.exe", SearchOption.AllDirectories).Single())!;
@@ -19,7 +19,7 @@ internal static class PowerShell
         string[] sources =
         [
             $"{own}/runtimes/win-x64/native", $"{own}/runtimes/win-x64/lib/netstandard1.6", $"{own}/runtimes/win/lib/net10.0", own, dcron,
-            // What it expects of the runtime for desktops.
+            // Assemblies that PowerShell expects from the Windows Desktop runtime.
             $"{own}/../unix/runtimes/win/lib/net10.0", $"{own}/../unix",
         ];
         foreach (var file in sources.SelectMany(Directory.GetFileSystemEntries).DistinctBy(Path.GetFileName).Where(file => Path.GetExtension(file) != ".json"))

@@ -4,7 +4,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>A node under wine, started in a console, and work for it.</summary>
+/// <summary>A node that runs in a console under Wine, with helpers to run jobs on it.</summary>
 public sealed class WindowsNode : IAsyncLifetime
 {
     private readonly int remoting = FreePorts.Next();
@@ -19,16 +19,16 @@ public sealed class WindowsNode : IAsyncLifetime
     internal string[] Options =>
         ["--config", "node.conf", "--data-dir", @"Daten für Dcron\", "--set", $"akka.remote.dot-netty.tcp.port={remoting}"];
 
-    /// <summary>A command that runs until <see cref="OpenAsync"/>. A service of wine has no PATH.</summary>
+    /// <summary>A command that blocks until <see cref="OpenAsync"/>. It uses a full path because a Wine service has no PATH.</summary>
     public static string WaitFor(string gate) => $@"C:\windows\system32\cmd.exe /c wait.cmd {gate}";
 
     public async ValueTask InitializeAsync()
     {
         if (!Wine.CanRun) return;
         await Wine.StartAsync();
-        // Nobody types into the console of a job.
+        // This blocks forever, because a job's console gets no input.
         Write("wait.cmd", "@set /p line=<CON\n");
-        // Two wait, and the parent of the first has ended.
+        // tree.cmd leaves two waiting processes, the first of them orphaned.
         Write("detach.cmd", $"@start /b {WaitFor("%1")}\n");
         Write("tree.cmd", $"@cmd /c detach.cmd %1\n@echo grown\n@{WaitFor("%1")}\n");
         Write("node.conf", $"\uFEFFinclude \"single.conf\"\ndcron.http.port = {Api.Port}\ndcron.node.drain-timeout = 5m\ndcron.client.timeout = 90s\n");
@@ -49,7 +49,7 @@ public sealed class WindowsNode : IAsyncLifetime
         await Wine.DisposeAsync();
     }
 
-    /// <summary>A file below <see cref="Wine.Home"/>, with the line ends of Windows.</summary>
+    /// <summary>Writes a file under <see cref="Wine.Home"/> with CRLF line endings.</summary>
     public void Write(string name, string text)
     {
         var file = Wine.PathOf($@"{Wine.Home}\{name}");
@@ -64,9 +64,9 @@ public sealed class WindowsNode : IAsyncLifetime
     public Task UntilWaitingAsync(string gate, int processes) =>
         Until.SeenAsync($"{processes} to wait for {gate}", () => Task.FromResult(Waiting(gate)), seen => seen == processes);
 
-    /// <param name="work">Of kind shell, unless it says otherwise.</param>
+    /// <param name="work">The job's work. Its kind defaults to shell.</param>
     /// <param name="more">Other fields of the job.</param>
-    /// <returns>The execution.</returns>
+    /// <returns>The execution ID.</returns>
     public async Task<string> BeginAsync(object work, object? more = null)
     {
         var (path, job) = ($"/api/jobs/job-{Interlocked.Increment(ref jobs)}", JsonSerializer.SerializeToNode(more ?? new { })!);
@@ -84,7 +84,7 @@ public sealed class WindowsNode : IAsyncLifetime
 
     internal async Task<Attempt> RunAsync(object work, object? more = null) => await EndOfAsync(await BeginAsync(work, more));
 
-    /// <summary>The lines of work that has to succeed.</summary>
+    /// <summary>Runs the work, asserts that it succeeds, and returns its output lines.</summary>
     internal async Task<string[]> LinesAsync(object work, object? more = null)
     {
         var attempt = await RunAsync(work, more);

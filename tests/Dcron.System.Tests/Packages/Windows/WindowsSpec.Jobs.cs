@@ -80,7 +80,7 @@ public sealed partial class WindowsSpec
     {
         var seconds = 1;
 
-        // On a busy machine the time may be over before there is a tree.
+        // On a busy machine the timeout may expire before the tree exists, so retry with a longer one.
         var attempt = await Until.SeenAsync(
             "a tree", () => node.RunAsync(new { command = "tree.cmd never" }, new { timeout = $"{seconds *= 2}s" }), seen => seen.Output.Contains("grown"));
 

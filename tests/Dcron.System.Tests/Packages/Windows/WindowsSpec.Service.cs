@@ -55,7 +55,7 @@ public sealed partial class WindowsSpec
     private async Task<string> CrashAsync()
     {
         var orphan = await node.BeginAsync(new { command = "tree.cmd orphan" });
-        // Output is read only once the process is noted in the file of starts.
+        // The node reads output only after it has recorded the process in the start ledger.
         await Until.SeenAsync("its output", () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{orphan}/output"), text => text.Contains("grown"));
         await node.UntilWaitingAsync("orphan", 2);
 
@@ -104,7 +104,7 @@ public sealed partial class WindowsSpec
         Assert.True(ended.ExitCode == code && ended.Said.Contains(text), ended.ToString());
     }
 
-    /// <summary>That test leaves no node for others.</summary>
+    /// <summary>Runs the crash and stop test last, because it leaves no running node.</summary>
     public sealed class StopsLast : ITestCaseOrderer
     {
         public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases)

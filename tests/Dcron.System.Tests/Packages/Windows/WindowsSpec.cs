@@ -6,7 +6,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>The programs for win-x64 under wine. One class with one node, since a start there is dear.</summary>
+/// <summary>Tests the win-x64 programs under Wine. All tests share one node, because it is slow to start there.</summary>
 public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
 {
     private readonly WindowsNode node;
@@ -64,7 +64,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     [Fact]
     public async Task Has_a_command_line_that_imports_in_the_zone_of_the_machine_edits_and_runs()
     {
-        // As the > of Windows PowerShell writes it.
+        // UTF-16, as the > operator of Windows PowerShell writes it.
         File.WriteAllText(node.Wine.PathOf($@"{Wine.Home}\crontab.txt"), "0 3 1 1 * echo Grüße\r\n", Encoding.Unicode);
         await node.Dcron("crontab", "import", @".\crontab.txt").OutputAsync();
         var job = (await node.Api.GetAsync("/api/jobs"))["items"]!.AsArray().Single(job => (string?)job!["schedule"] == "0 3 1 1 *")!;

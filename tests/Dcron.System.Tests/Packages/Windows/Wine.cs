@@ -3,15 +3,15 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>A Windows of the tests' own, with Dcron unpacked. Disposing ends its server, and so all that runs in it.</summary>
+/// <summary>A private Wine prefix with Dcron installed. Disposing it kills the Wine server and all of its processes.</summary>
 internal sealed class Wine : IAsyncDisposable
 {
     public const string Programs = @"C:\Program Files\Dcron";
 
-    /// <summary>Where commands are typed.</summary>
+    /// <summary>The working directory of commands.</summary>
     public const string Home = @"C:\Büro Nord";
 
-    // The runtime crashes under wine with WriteXorExecute, and services get their variables from here alone. A busy machine needs more than 10 s.
+    // WriteXorExecute crashes the runtime under Wine, and services get their variables only from the registry. The service timeouts are raised because a busy machine needs more than 10 s.
     private const string Registry = """
         WINE REGISTRY Version 2
         #arch=win64
@@ -35,7 +35,7 @@ internal sealed class Wine : IAsyncDisposable
     {
         ["WINEPREFIX"] = scratch.Folder,
         ["WINEDEBUG"] = "-all",
-        // appwiz.cpl is what would fetch Mono and Gecko. Without mscoree, the usual way, no assembly of .NET loads.
+        // Disable appwiz.cpl, which would download Mono and Gecko. Disabling mscoree, as is usual, would stop .NET assemblies from loading.
         ["WINEDLLOVERRIDES"] = "appwiz.cpl,mshtml,winemenubuilder.exe,winedbg.exe=",
         ["HOME"] = scratch.Folder,
         ["TMPDIR"] = scratch.Folder,
@@ -49,22 +49,22 @@ internal sealed class Wine : IAsyncDisposable
         await File.WriteAllTextAsync(scratch.PathOf("system.reg"), Registry);
         server = new Command("wineserver", "--foreground", "--persistent") { Variables = Variables }.Start();
         await Until.TrueAsync("wine's server", () => Task.FromResult(Directory.EnumerateFiles(scratch.Folder, "socket", SearchOption.AllDirectories).Any()));
-        // The services that it starts would keep a pipe open.
+        // Discard the output, or the services that Wine starts would keep the pipe open.
         await new Command("sh", "-c", "wine winecfg -v win10 >/dev/null 2>&1") { Variables = Variables }.OutputAsync();
         Directory.CreateDirectory(PathOf(Home));
         Directory.CreateSymbolicLink(PathOf(Programs), await Packed.LayoutAsync("win-x64"));
     }
 
-    /// <summary>Where a path of drive C is for the tests.</summary>
+    /// <summary>Maps a path on drive C to its Linux path.</summary>
     public string PathOf(string path) => scratch.PathOf("drive_c" + path[2..].Replace('\\', '/'));
 
-    // Where the tests were started in the background, Ctrl+C would be ignored.
+    // Reset SIGINT to its default, or Ctrl+C is ignored when the tests run in the background.
     public Command Call(string program, params string[] arguments) =>
         new("env", ["--default-signal=INT", "wine", program, .. arguments]) { Folder = PathOf(Home), Variables = Variables };
 
     public Command Dcrond(params string[] arguments) => Call($@"{Programs}\dcrond.exe", arguments);
 
-    /// <summary>The numbers that Linux has for processes of this Windows with this in their command line, in which NUL ends a word.</summary>
+    /// <summary>The Linux PIDs of this prefix's processes whose command line contains the text. NUL separates arguments.</summary>
     public int[] Processes(string text) =>
     [
         .. Directory.GetDirectories("/proc").Select(folder => int.TryParse(Path.GetFileName(folder), out var pid) ? pid : 0)
