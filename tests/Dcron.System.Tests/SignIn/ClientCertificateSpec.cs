@@ -8,7 +8,7 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
     private const string Eve = "CN=eve, OU=web";
 
     [Fact]
-    public async Task A_person_is_known_by_it_to_API_and_pages_but_not_to_another_sites_page()
+    public async Task A_certificate_authenticates_API_and_UI_requests_but_not_cross_origin_ones()
     {
         using var person = cluster.Visitor(cluster.People.Issue(Eve));
 
@@ -22,7 +22,7 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task One_that_does_not_count_is_told_why_and_keeps_nobody_from_signing_in()
+    public async Task An_invalid_certificate_is_rejected_with_a_reason_and_allows_token_sign_in()
     {
         (X509Certificate2, string)[] wrong =
         [

@@ -29,7 +29,7 @@ public sealed class JwtSpec(ClosedCluster cluster)
     [InlineData("exp", -1, "expired at")]
     [InlineData("exp", 86_400, "the limit is 120 minutes")]
     [InlineData("nbf", 86_400, "clock skew")]
-    public async Task One_with_a_wrong_claim_is_refused(string claim, object? value, string why)
+    public async Task A_token_with_an_invalid_claim_is_rejected(string claim, object? value, string why)
     {
         var claims = Claims();
         claims[claim] = value is int seconds ? (long)claims["iat"]! + seconds : (JsonNode?)(string?)value;
@@ -49,7 +49,7 @@ public sealed class JwtSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task One_that_the_provider_has_not_signed_is_refused()
+    public async Task A_token_not_signed_by_the_provider_is_rejected()
     {
         var publicAsSecret = new SymmetricSecurityKey(cluster.Provider.Key.Rsa.ExportSubjectPublicKeyInfo()) { KeyId = cluster.Provider.Key.KeyId };
         var unsigned = Jwts.CreateToken(Claims().ToJsonString());

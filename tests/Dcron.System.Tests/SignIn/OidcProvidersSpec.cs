@@ -143,7 +143,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     [InlineData(Overage, "{}", "the provider sent a link in place of the claim 'groups'")]
     [InlineData("{}", "{}", "the claim 'groups' is missing or empty")]
     [InlineData("{}", null, "the claim 'groups' is missing or empty")]
-    public async Task A_refusal_says_where_the_role_claim_is(string idToken, string? accessToken, string why)
+    public async Task A_missing_role_claim_is_explained_in_the_rejection(string idToken, string? accessToken, string why)
     {
         (provider.UserInfo, provider.AccessToken) = ("""{"sub": "u1"}""", accessToken is null ? "not.a.jwt" : provider.Sign(accessToken, "account"));
 
@@ -151,7 +151,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_machine_with_too_many_groups_is_told_so() =>
+    public async Task Reports_group_overage_in_a_machine_token() =>
         Assert.Contains("sent a link in place of the claim 'groups'", await CallAsync(provider.Sign(Overage, Audience)), StringComparison.Ordinal);
 
     /// <returns>The caller's name, or the rejection message.</returns>

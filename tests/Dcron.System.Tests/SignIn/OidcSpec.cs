@@ -10,7 +10,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     private readonly Visitor visitor = cluster.Visitor();
 
     [Fact]
-    public async Task A_sign_in_that_one_node_has_begun_is_finished_by_another()
+    public async Task A_sign_in_started_on_one_node_can_finish_on_another()
     {
         var asked = (await visitor.GetAsync("/sign-in/oidc?to=/nodes")).Is(302).Location;
         Assert.Equal(("code", "S256"), (Part(asked, "response_type"), Part(asked, "code_challenge_method")));
@@ -21,7 +21,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Behind_a_proxy_addresses_and_cookies_are_those_of_the_public_url()
+    public async Task Redirects_and_cookies_use_the_public_URL_behind_a_proxy()
     {
         Assert.Equal("/cron/sign-in?to=%2Fjobs", (await visitor.GetAsync(cluster.Second + "/cron/jobs")).Location);
         var asked = (await visitor.GetAsync(cluster.Second + "/sign-in/oidc")).Location;
@@ -36,7 +36,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Of_several_roles_a_person_chooses_one_that_is_theirs()
+    public async Task A_user_with_several_roles_can_choose_only_one_of_their_own()
     {
         (await visitor.GetAsync(await WayBackAsync(visitor, "bo", "?group=cron-admins"))).Is(200, "Editor of jobs with team=web").Is(200, "Viewer");
         (await visitor.GetAsync("/api/whoami")).Is(401);
@@ -56,14 +56,14 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     [Theory]
     [InlineData("cy", "'cy' has no role in this cluster: the claim 'groups' contains only guests")]
     [InlineData("stranger", "Example SSO denied access")]
-    public async Task Who_is_refused_is_told_why(string person, string why)
+    public async Task A_rejected_user_sees_the_reason(string person, string why)
     {
         (await visitor.GetAsync(await WayBackAsync(visitor, person))).Is(403, why);
         (await visitor.GetAsync("/api/whoami")).Is(401);
     }
 
     [Fact]
-    public async Task An_answer_counts_only_whole_and_in_the_browser_that_has_asked()
+    public async Task A_callback_must_be_unmodified_and_come_from_the_originating_browser()
     {
         using var other = cluster.Visitor();
         var (mine, theirs) = (await WayBackAsync(visitor, "di"), await WayBackAsync(other, "ada"));
@@ -78,7 +78,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     [Theory]
     [InlineData("http://localhost:PORT/no-such-realm", "cannot reach the identity provider")]
     [InlineData("http://127.0.0.1:PORT", "reports its issuer as 'http://localhost:")]
-    public async Task A_wrong_issuer_is_told(string issuer, string why)
+    public async Task Reports_a_wrong_issuer(string issuer, string why)
     {
         var address = new Uri(issuer.Replace("PORT", $"{new Uri(cluster.Provider.Issuer).Port}"));
         using var provider = new OidcProvider(address, TimeProvider.System, NullLogger<OidcProvider>.Instance);

@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.SignIn;
 public sealed class SessionSpec(ClosedCluster cluster)
 {
     [Fact]
-    public async Task A_stranger_is_led_to_the_sign_in_and_back_and_is_known_on_every_node_until_the_sign_out()
+    public async Task Sign_in_returns_to_the_requested_page_and_lasts_cluster_wide_until_sign_out()
     {
         using var visitor = cluster.Visitor();
         Assert.Equal("/sign-in?to=%2Fjobs%3Fq%3Dweb", (await visitor.GetAsync("/jobs?q=web")).Location);
@@ -29,7 +29,7 @@ public sealed class SessionSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task The_cookie_changes_nothing_over_the_API_and_nothing_for_another_sites_page()
+    public async Task The_session_cookie_authorizes_no_API_writes_or_cross_origin_requests()
     {
         using var visitor = cluster.Visitor();
         await visitor.SignInAsync(cluster.AdminToken);
@@ -49,7 +49,7 @@ public sealed class SessionSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task A_sign_in_ends_the_session_before_it_and_leads_to_no_other_site()
+    public async Task Sign_in_revokes_the_previous_session_and_never_redirects_off_site()
     {
         using var visitor = cluster.Visitor();
         await visitor.SignInAsync(cluster.AdminToken);
@@ -62,7 +62,7 @@ public sealed class SessionSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task Each_failure_says_why_and_after_ten_their_address_alone_has_to_wait()
+    public async Task Failed_sign_ins_give_a_reason_and_ten_throttle_only_their_address()
     {
         using var visitor = cluster.Visitor();
         using var other = cluster.Visitor();

@@ -11,7 +11,7 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     private const string Journal = "akka.persistence.journal.sql";
 
     [Fact]
-    public async Task Are_ended_where_they_are_of_a_node_and_in_the_way_of_another()
+    public async Task Terminates_only_node_transactions_that_block_another_node()
     {
         var database = await postgres.CreateDatabaseAsync();
         var config = ConfigOf(database);
@@ -31,7 +31,7 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     }
 
     [Fact]
-    public async Task Hold_up_no_plugin_since_it_makes_only_tables_that_are_missing()
+    public async Task Plugins_auto_initialize_only_missing_tables()
     {
         var database = await postgres.CreateDatabaseAsync();
         await using var person = new NpgsqlConnection(database);
@@ -44,7 +44,7 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     }
 
     [Fact]
-    public void Are_known_by_a_name_that_takes_nothing_from_the_connection_string()
+    public void Naming_sessions_preserves_the_password_and_an_explicit_application_name()
     {
         var config = ConfigOf("Host=h;Password=ä+<\\&;ApplicationName=dcrond-a");
 

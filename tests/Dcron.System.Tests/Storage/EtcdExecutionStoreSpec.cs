@@ -20,7 +20,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     protected override Task<IExecutionStore> OpenAsync() => Task.FromResult<IExecutionStore>(Store());
 
     [Fact]
-    public async Task Gives_back_an_output_that_is_larger_than_a_request_to_etcd()
+    public async Task Round_trips_output_larger_than_the_etcd_request_limit()
     {
         await using var store = Store();
         var output = string.Concat(Enumerable.Range(0, 150_000).Select(i => $"{i} größer ✓\n"));
@@ -40,7 +40,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     }
 
     [Fact]
-    public async Task Stays_below_its_bound_and_lets_the_oldest_go()
+    public async Task Evicts_the_oldest_executions_to_stay_within_the_size_limit()
     {
         await using var store = Store(maxBytes: 20_000);
         for (var i = 0; i < 100; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), output: new string('x', 500))], [], Cancel);
@@ -86,7 +86,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     }
 
     [Fact]
-    public async Task Stays_below_its_bound_when_records_are_large_without_output()
+    public async Task Stays_within_the_size_limit_when_records_are_large_without_output()
     {
         await using var store = Store(maxBytes: 100_000);
         for (var i = 0; i < 30; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), reason: new string('r', 10_000))], [], Cancel);
@@ -128,7 +128,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     }
 
     [Fact]
-    public async Task Says_when_no_etcd_answers()
+    public async Task Reports_an_unreachable_etcd()
     {
         await using var store = new EtcdExecutionStore(Settings("http://127.0.0.1:1", "deadline = 500ms, attempt-timeout = 400ms"), 1_000_000, TimeProvider.System);
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(Cancel));

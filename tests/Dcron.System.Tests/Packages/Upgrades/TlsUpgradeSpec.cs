@@ -28,7 +28,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Upgrades_and_rolls_back_node_by_node_and_no_command_or_due_time_is_lost_or_doubled()
+    public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_command_or_due_time()
     {
         var (old, today) = (await OldRelease.Third.FolderAsync(), await Machine.TodayAsync());
         var (ticks, first, second, last) = (cluster.Ticks, cluster.Schedulers[0], cluster.Schedulers[1], cluster.Schedulers[^1]);

@@ -18,7 +18,7 @@ public sealed class BuildScriptSpec : IDisposable
     public void Dispose() => scratch.Dispose();
 
     [Fact]
-    public async Task Does_for_every_verb_what_build_sh_does_also_when_dotnet_fails()
+    public async Task Build_ps1_matches_build_sh_for_every_verb_even_when_dotnet_fails()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "some verbs are of Linux");
         Prepare();

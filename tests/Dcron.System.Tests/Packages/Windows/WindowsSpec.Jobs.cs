@@ -3,7 +3,7 @@ namespace Dcron.SystemTests.Packages.Windows;
 public sealed partial class WindowsSpec
 {
     [Fact]
-    public async Task Gives_a_command_to_cmd_as_it_stands_and_keeps_its_output_in_order()
+    public async Task Passes_a_command_to_cmd_verbatim_and_keeps_output_order()
     {
         var work = new { command = "echo \"a & b\"& echo %who% 1>&2 & echo %DCRON_TRIGGER%\n", environment = new { WHO = "Jürgen" } };
 
@@ -11,7 +11,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Feeds_input_and_marks_errors()
+    public async Task Feeds_stdin_and_marks_stderr_lines()
     {
         var work = new { command = "find \"pay\" & echo late 1>&2", shell = "CMD.EXE", stdin = "rent\r\npayroll\r\n", markStderr = true };
 
@@ -21,11 +21,11 @@ public sealed partial class WindowsSpec
     [Theory]
     [InlineData(3010, "exit code 3010")]
     [InlineData(-1073741819, "exit code -1073741819 (0xC0000005)")]
-    public async Task Tells_exit_codes_of_32_bits(int code, string reason) =>
+    public async Task Reports_32_bit_exit_codes(int code, string reason) =>
         Assert.Equal(new Attempt("Failed", code, reason), await node.RunAsync(new { command = $"exit {code}" }));
 
     [Fact]
-    public async Task Gives_a_script_to_PowerShell()
+    public async Task Runs_a_script_in_PowerShell()
     {
         var environment = PowerShell.Install(node.Wine, @"C:\PowerShell 7");
         const string command = """
@@ -40,7 +40,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Finds_a_batch_file_from_the_folder_of_the_job_and_gives_it_arguments_as_text()
+    public async Task Finds_a_batch_file_in_the_working_directory_and_passes_arguments_literally()
     {
         node.Write(@"Lohn und Gehalt\pay.cmd", "@cd\n@echo %1\n@echo %2\n");
         var work = new { arguments = new[] { @".\pay", "/all", "R&D" }, workingDirectory = "C:/Büro Nord/Lohn und Gehalt" };
@@ -49,7 +49,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Works_below_the_home_folder_and_copies_output_to_a_file()
+    public async Task Expands_a_tilde_in_the_working_directory_and_copies_output_to_a_file()
     {
         var job = new { copyOutput = new[] { new { to = "file", folder = @"C:\Job logs" } } };
 
@@ -59,7 +59,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Says_why_it_does_not_start_what_would_go_wrong()
+    public async Task Reports_why_invalid_or_unsupported_work_does_not_start()
     {
         node.Write("plain.bat", "@echo %1");
         (object Work, string Why)[] all =
@@ -76,7 +76,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Ends_the_whole_tree_at_the_timeout_also_what_has_lost_its_parent()
+    public async Task Timeout_kills_the_whole_process_tree_including_orphans()
     {
         var seconds = 1;
 
@@ -89,7 +89,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Ends_with_its_first_process_and_lets_the_background_live()
+    public async Task Attempt_ends_with_its_main_process_and_leaves_background_processes_running()
     {
         node.Write("behind.cmd", $"@{WindowsNode.WaitFor("later")}\n@echo unheard\n@mkdir lived\n");
 
@@ -101,7 +101,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Keeps_apart_what_starts_in_the_same_moment()
+    public async Task Keeps_the_output_of_simultaneous_commands_separate()
     {
         var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(n => node.LinesAsync(new { command = $"echo number {n}" })));
 
@@ -109,7 +109,7 @@ public sealed partial class WindowsSpec
     }
 
     [Fact]
-    public async Task Makes_requests()
+    public async Task Runs_HTTP_jobs()
     {
         var answered = await node.RunAsync(new { kind = "http", url = $"{node.Api.Url}/health/live" });
         var missing = await node.RunAsync(new { kind = "http", url = $"{node.Api.Url}/api/jobs/none" });

@@ -8,14 +8,14 @@ namespace Dcron.SystemTests.Packages.Windows;
 public sealed partial class WindowsSpec
 {
     [Fact]
-    public async Task Makes_no_open_service_unasked()
+    public async Task Refuses_to_install_a_service_without_authentication_by_default()
     {
         await SaysAsync(78, "Run 'dcrond init'", "install", "--service-name", "open");
         await SaysAsync(69, "The service open does not exist", "status", "--service-name", "open");
     }
 
     [Fact]
-    public async Task Tells_why_a_service_does_not_start()
+    public async Task Reports_why_a_service_does_not_start()
     {
         string[] second = ["--service-name", "second"];
         node.Write("second.conf", "include \"node.conf\"");

@@ -18,7 +18,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     }
 
     [Fact]
-    public async Task Starts_with_its_data_where_it_is_told_and_serves_the_files_of_its_UI()
+    public async Task Uses_the_configured_data_directory_and_serves_UI_files()
     {
         Assert.Contains(@"C:\\Büro Nord\\Daten für Dcron", node.InConsole!.Said);
         Assert.Contains(":root", await node.Api.SendAsync(HttpMethod.Get, "/ui.css"));
@@ -28,7 +28,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     [InlineData("Europe/Berlin", "2027-03-27T11:00:00Z", "2027-03-28T10:00:00Z")]
     [InlineData("Asia/Kathmandu", "2027-03-27T06:15:00Z", "2027-03-28T06:15:00Z")]
     [InlineData("Antarctica/Troll", "2027-03-27T12:00:00Z", "2027-03-28T10:00:00Z")]
-    public async Task Knows_the_zones_of_IANA(string zone, string first, string second)
+    public async Task Supports_IANA_time_zones(string zone, string first, string second)
     {
         var due = await node.Api.GetAsync($"/api/schedule/preview?schedule=0+12+*+*+*&timezone={zone}&from=2027-03-27T00:00:00Z");
 
@@ -36,7 +36,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     }
 
     [Fact]
-    public async Task Tells_a_day_by_the_clocks_of_a_zone()
+    public async Task Run_report_uses_the_day_boundaries_of_the_time_zone()
     {
         var day = await node.Api.GetAsync("/api/night?when=2025-03-30&timezone=Europe/Berlin");
 
@@ -62,7 +62,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     }
 
     [Fact]
-    public async Task Has_a_command_line_that_imports_in_the_zone_of_the_machine_edits_and_runs()
+    public async Task CLI_imports_a_crontab_in_the_local_zone_then_edits_and_runs_the_job()
     {
         // UTF-16, as the > operator of Windows PowerShell writes it.
         File.WriteAllText(node.Wine.PathOf($@"{Wine.Home}\crontab.txt"), "0 3 1 1 * echo Grüße\r\n", Encoding.Unicode);
