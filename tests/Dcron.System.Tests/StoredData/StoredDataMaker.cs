@@ -5,16 +5,16 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>Fills a store of each kind by the node of a release, kills that node in the middle of its work, and keeps what it left. Run by <c>make.sh</c>.</summary>
+/// <summary>Fills a store of each kind using a released node, kills the node while it is working, and archives the data. Run by <c>make.sh</c>.</summary>
 [Collection(nameof(StoredDataMaker))]
 public sealed class StoredDataMaker(SharedPostgres postgres)
 {
-    /// <summary>The kept data name the writer's ports, and a reader dials them: so they are outside the range that tests use.</summary>
+    /// <summary>Outside the tests' port range, because the archive records the writer's ports and the reading node connects to them.</summary>
     public const int FirstPort = 7931;
 
     private const int Burst = 60;
 
-    // Whenever a store is read, it was written long ago.
+    // A fixed time in the past, so that the store is always old when it is read.
     internal static readonly DateTimeOffset Written = new(2025, 6, 2, 9, 30, 0, TimeSpan.Zero);
 
     internal static string Format => Environment.GetEnvironmentVariable("DCRON_STORED_FORMAT") ?? throw new InvalidOperationException("Run make.sh.");
@@ -103,7 +103,7 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
             TestNode.AsProcess, StoredJobs.OtherNode, FirstPort + 2, FirstPort + 3, data, settings, clock.Environment, TestNode.Conf("executor.conf"));
     }
 
-    // It stays linked until the end, so the executor registry has it. A node stays drained while it is away.
+    // The executor stays linked until the end, so the executor registry contains it. A node stays drained while it is offline.
     private static async Task DrainAsync(TestNode node, TestNode other)
     {
         await UntilAsync(node, "the other node is there", async () =>
@@ -125,7 +125,7 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         ];
     }
 
-    // The runs of the burst are asked for until the node is dead, so that some have just ended, and who follows has not heard of it.
+    // The burst is triggered just before the kill, so some runs have just ended and their dependent job has not been notified.
     private static async Task BeginAsync(TestNode node)
     {
         foreach (var job in new[] { "retries", "lost", "reruns" }) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");

@@ -4,7 +4,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>What a released version stored, its node killed in the middle of its work, opens whole in this one, which goes on where that one was. See the README beside this.</summary>
+/// <summary>Checks that this version reads all data of a released version that was killed while working, and resumes the work. See the README in this directory.</summary>
 public sealed class StoredDataSpec(SharedPostgres postgres)
 {
     public static TheoryData<string, string> Stores => [.. Directory.GetDirectories(Here()).SelectMany(f => KeptStore.Kinds.Select(kind => (Path.GetFileName(f), kind)))];
@@ -73,29 +73,29 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
                 .SequenceEqual(names.Order(StringComparer.Ordinal)));
     }
 
-    // Whatever was open when the node was killed comes to its end once, also when it is looked at again after a restart.
+    // Each execution that was unfinished at the kill ends exactly once, even after another restart.
     private static async Task GoesOnAsync(TestNode node)
     {
         await Until.TrueAsync("all that was open has ended", async () =>
             (await ItemsAsync(node, "/api/executions?state=open&limit=1000")).Count == 0 && (await OutcomesAsync(node, "report")).Count == 1 && (await OutcomesAsync(node, "nightly")).Count == 1, () => node.Log);
 
-        // Its second attempt was to come within the hour, and whoever reads this store is later than a misfire may be.
+        // The retry was due an hour after the store was written, so it is skipped as a misfire.
         Assert.Equal(["Failed: Failed, Skipped"], await OutcomesAsync(node, "retries"));
         Assert.Equal(["Lost: Lost"], await OutcomesAsync(node, "lost"));
         Assert.Equal(["Succeeded: Lost, Succeeded"], await OutcomesAsync(node, "reruns"));
         Assert.Equal(["Succeeded: Succeeded", "Succeeded: Succeeded"], await OutcomesAsync(node, "waits"));
         foreach (var job in new[] { "root", "extract", "stock", "report", "nightly" }) Assert.Equal(["Succeeded: Succeeded"], await OutcomesAsync(node, job));
-        // What ran at that moment is lost, and what runs after it whatever its outcome is not.
+        // Runs that the kill interrupted are lost, but each still triggers the dependent job, which runs on any outcome.
         var burst = await OutcomesAsync(node, "burst");
         Assert.NotEmpty(burst);
         var followers = await ItemsAsync(node, "/api/executions?job=after-burst&state=ended&limit=1000");
         Assert.Equal(burst.Count, followers.Count);
-        // One that was planned and had not reached the executor is a misfire by now.
+        // A run that was planned but never reached the executor has become a misfire.
         Assert.All(
             followers, run => Assert.Matches("^(Succeeded |Skipped misfire: it never reached)", $"{run.GetProperty("outcome")} {run.GetProperty("reason")}"));
     }
 
-    /// <summary>Of each execution of a job: how it ended, and how its attempts did.</summary>
+    /// <summary>The outcome of each finished execution of the job, followed by those of its attempts.</summary>
     private static async Task<IReadOnlyList<string>> OutcomesAsync(TestNode node, string job) =>
         [.. (await ItemsAsync(node, $"/api/executions?job={job}&state=ended&limit=1000"))
             .Select(e => $"{e.GetProperty("outcome")}: {string.Join(", ", e.GetProperty("attempts").EnumerateArray().Select(a => a.GetProperty("outcome")))}")];

@@ -4,18 +4,18 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>What a store holds from format 2 on, besides <see cref="StoredJobs"/>: how it is put in, and how it is found again.</summary>
+/// <summary>Writes and verifies the data that format 2 added to <see cref="StoredJobs"/>.</summary>
 internal static class StoredFeatures
 {
     public const int Partitions = 2;
 
-    /// <summary>Each partition reaches this many events with the pauses of <see cref="DefineAsync"/>, and not a second time.</summary>
+    /// <summary>The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly once.</summary>
     public const int SnapshotAfter = 1700;
 
-    /// <summary>Its runs are in packs.</summary>
+    /// <summary>The job whose runs are stored in packs.</summary>
     public const string Packed = "packed";
 
-    // Pausing them is a journal entry in each partition that is large enough to be compressed.
+    // Pausing this many jobs writes a journal entry in each partition that is large enough to be compressed.
     private const int Idle = 500;
 
     private const string PauseIdle = """{"label":"kind=idle","reason":"not needed","by":"ada"}""";
@@ -46,7 +46,7 @@ internal static class StoredFeatures
         "/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails",
     ];
 
-    /// <summary>Nothing expires, however late the store is read.</summary>
+    /// <summary>Settings under which nothing expires, however late the store is read.</summary>
     public static string[] Settings(WebhookReceiver alerts) =>
     [
         "dcron.audit.mode=on", "dcron.audit.max-age=0s", "dcron.trash.max-age=36500d", "dcron.history.pack-above=0", $"dcron.scheduler.partitions={Partitions}",
@@ -78,7 +78,7 @@ internal static class StoredFeatures
         await SendAsync(node, HttpMethod.Post, $"/api/jobs/{Packed}/pause", """{"reason":"enough"}""");
     }
 
-    /// <summary>Comes last, so that no snapshot covers the compressed entries.</summary>
+    /// <summary>Runs last, so that no snapshot covers the compressed entries.</summary>
     public static async Task SettleAsync(TestNode node)
     {
         await UntilAsync(node, "the failure is reported", async () => await ItemsAsync(node, "/api/alerts?job=fails") is [var alert]
@@ -89,7 +89,7 @@ internal static class StoredFeatures
     public static async Task<Dictionary<string, string>> ReadTokensAsync(KeptStore store) =>
         JsonSerializer.Deserialize<Dictionary<string, string>>(await File.ReadAllTextAsync(TokensFile(store)))!;
 
-    /// <summary>What the stored answers do not cover.</summary>
+    /// <summary>Verifies the data that the recorded responses do not cover.</summary>
     public static async Task AssertKeptAsync(TestNode node, KeptStore store)
     {
         var tokens = await ReadTokensAsync(store);

@@ -9,7 +9,7 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>Keeps the files that <c>dcrond init</c> of a release and its running node leave in a data folder. Run by <c>make.sh</c>.</summary>
+/// <summary>Archives the data directory that a release's <c>dcrond init</c> and running node create. Run by <c>make.sh</c>.</summary>
 [Collection(nameof(StoredDataMaker))]
 public sealed class StoredFolderMaker : IAsyncDisposable
 {
@@ -19,7 +19,7 @@ public sealed class StoredFolderMaker : IAsyncDisposable
 
     private string Kept => Path.Combine(work, "kept");
 
-    /// <summary>Trusts only the authority in that data folder.</summary>
+    /// <summary>Creates a client that trusts only the CA in the data directory.</summary>
     /// <param name="now">The time of the node's clock.</param>
     public static HttpClient ClientOf(string data, int port, string token, DateTimeOffset now)
     {
@@ -87,7 +87,7 @@ public sealed class StoredFolderMaker : IAsyncDisposable
         foreach (var folder in Directory.GetDirectories(data).Where(folder => Path.GetFileName(folder) != "trust")) Directory.Delete(folder, recursive: true);
     }
 
-    // On the real clock, because etcd cannot be given another and checks certificates.
+    // Uses the real clock, because etcd validates certificates and its clock cannot be shifted.
     private async Task LoseManagedEtcdAsync()
     {
         using var alerts = new WebhookReceiver();

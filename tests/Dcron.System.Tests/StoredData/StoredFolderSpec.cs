@@ -12,7 +12,7 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>The data folders that earlier releases initialized, and their backup files, work in this release.</summary>
+/// <summary>Checks that data directories and backup files of earlier releases work in this release.</summary>
 public sealed class StoredFolderSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
@@ -49,7 +49,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         Assert.Contains($"https://127.0.0.1:{FirstPort + 1}", contexts.Out, StringComparison.Ordinal);
     }
 
-    // The node always starts a year after the folder was written: its own certificate has expired by then, and the authority's never has.
+    // The node starts a year after the directory was written, when its own certificate has expired but the CA's has not.
     [Theory]
     [InlineData("2", "0.2.0")]
     [InlineData("3", "0.3.0")]
@@ -81,7 +81,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         Assert.All(JsonElement.Parse(backup).GetProperty("contents").EnumerateObject(), kind => Assert.NotEqual(0, kind.Value.GetInt32()));
         await SendAsync(node, HttpMethod.Post, "/api/backup:restore", backup);
 
-        // A backup has no history, audit or silences, and a restore cancels backfills and dates pauses anew.
+        // A backup has no history, audit log or silences, and a restore cancels backfills and resets the timestamps of pauses.
         var stored = await StoredAnswers.ReadAsync(Path.Combine(source, "answers.json"));
         string[] different = ["/api/executions", "/api/alerts", "/api/silences", "/audit", "/backfill-held", "/api/pauses"];
         var saved = stored.Only(path => !different.Any(part => path.Contains(part, StringComparison.Ordinal)));

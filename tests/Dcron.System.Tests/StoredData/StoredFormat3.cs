@@ -3,12 +3,12 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>What release 0.3.0 added to a store, except for <see cref="StoredCrontabs"/>: how it is written, and how it is found again.</summary>
+/// <summary>Writes and verifies the data that release 0.3.0 added to a store, except for <see cref="StoredCrontabs"/>.</summary>
 internal static class StoredFormat3
 {
     public const string Marked = "repaired", Editor = "grace", ChannelSecret = "signing-key", SmtpPassword = "mail-password", SecretInput = "open-sesame";
 
-    /// <summary>The reader's clock. Silences and undo records expire, so it cannot be the real one.</summary>
+    /// <summary>The time on the reading node's clock. The real time would expire the silences and undo records.</summary>
     public static readonly DateTimeOffset Read = Written.AddDays(2);
 
     /// <summary>Jobs that never run, and together have every field that needs format 3.</summary>
@@ -46,7 +46,7 @@ internal static class StoredFormat3
             """,
     };
 
-    // The reader changes these, so they have no stored answers.
+    // The reading test modifies these jobs, so their responses are not recorded.
     private static readonly Dictionary<string, string> Changing = new()
     {
         ["failed-once"] = """{"schedule":"@manually","pauseAfterFailures":2,""" + Fails,
@@ -76,7 +76,7 @@ internal static class StoredFormat3
         "/api/silences", "/api/alerts?job=silenced",
     ];
 
-    /// <summary>Comes first, so that the snapshots have these jobs.</summary>
+    /// <summary>Runs first, so that the snapshots contain these jobs.</summary>
     public static async Task DefineAsync(TestNode node)
     {
         foreach (var (name, document) in Definitions.Concat(WithState).Concat(Changing)) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
@@ -86,7 +86,7 @@ internal static class StoredFormat3
         foreach (var job in (string[])["cools-down", "silenced", "failed-once", Marked]) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
     }
 
-    /// <summary>Comes last, so that no snapshot covers the mark, and the edit is among the recent changes.</summary>
+    /// <summary>Runs last, so that no snapshot covers the mark-succeeded event and the edit is among the recent changes.</summary>
     public static async Task SettleAsync(TestNode node)
     {
         await SendAsync(node, HttpMethod.Post, "/api/changes", $$"""{"action":"edit","jobs":["undoable"],"set":{"timeout":"10m"},"by":"{{Editor}}"}""");
@@ -102,7 +102,7 @@ internal static class StoredFormat3
     public static Task BeginAsync(TestNode node) =>
         SendAsync(node, HttpMethod.Post, "/api/jobs/secret-input/run", $$$"""{"inputs":{"code":"{{{SecretInput}}}"}}""");
 
-    /// <summary>What the stored answers do not cover.</summary>
+    /// <summary>Verifies the data that the recorded responses do not cover.</summary>
     public static async Task AssertKeptAsync(TestNode node)
     {
         var firing = (await node.GetAsync("/api/alerts/status")).GetProperty("open").EnumerateArray().ToLookup(alert => $"{alert.GetProperty("job")}");
@@ -116,7 +116,7 @@ internal static class StoredFormat3
         await UntilSkippedAsync(node, "cools-down", "cooldown: the previous run ended at 2025-06-02T09:3");
     }
 
-    /// <summary>Uses the stored undo record and the stored count of failures. It works once.</summary>
+    /// <summary>Exercises the stored undo record and failure count. Call it only once per store.</summary>
     public static async Task AssertUsableAsync(TestNode node)
     {
         var edit = Assert.Single(await ItemsAsync(node, "/api/changes"), change => $"{change.GetProperty("by")}" == Editor);

@@ -1,9 +1,9 @@
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>What is put into a store that is kept: something of every kind that a store holds. <c>&lt;node&gt;</c> is the address of the node itself.</summary>
+/// <summary>The jobs and calendars of an archived store, covering every kind of stored data. <c>&lt;node&gt;</c> is replaced by the node's own URL.</summary>
 internal static class StoredJobs
 {
-    /// <summary>By <c>PUT /api/calendars/{name}</c>.</summary>
+    /// <summary>Created with <c>PUT /api/calendars/{name}</c>.</summary>
     public static readonly IReadOnlyDictionary<string, string> Calendars = new Dictionary<string, string>
     {
         ["holidays"] = """{"description":"Feiertage in Köln","dates":["01-01","2026-12-24","2030-01-02"],"weekly":["sat","sun"],"timezone":"Europe/Berlin"}""",
@@ -11,7 +11,7 @@ internal static class StoredJobs
         ["freeze"] = """{"blackout":true,"appliesTo":{"labels":{"team":"billing"}},"dates":["2030-12-31"]}""",
     };
 
-    /// <summary>By <c>PUT /api/jobs/{name}</c>. These have run, or do not run, when the store is kept.</summary>
+    /// <summary>Jobs with no unfinished runs when the store is archived. Created with <c>PUT /api/jobs/{name}</c>.</summary>
     public static readonly IReadOnlyDictionary<string, string> Settled = new Dictionary<string, string>
     {
         ["full"] =
@@ -40,7 +40,7 @@ internal static class StoredJobs
         ["backfill-held"] = """{"schedule":"0 6 1 1 *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
     };
 
-    /// <summary>By <c>POST /v1/jobs</c>, as Dkron's clients send them.</summary>
+    /// <summary>Created with <c>POST /v1/jobs</c>, in the format of Dkron clients.</summary>
     public static readonly IReadOnlyDictionary<string, string> OfDkron = new Dictionary<string, string>
     {
         ["dk-job"] =
@@ -53,7 +53,7 @@ internal static class StoredJobs
         ["dk-kafka"] = """{"name":"dk-kafka","schedule":"@manually","executor":"kafka","executor_config":{"topic":"t","brokerAddress":"b:9092"}}""",
     };
 
-    /// <summary>These are in the middle of something when their node is killed.</summary>
+    /// <summary>Jobs that have unfinished work when their node is killed.</summary>
     public static readonly IReadOnlyDictionary<string, string> Pending = new Dictionary<string, string>
     {
         ["retries"] = """{"schedule":"@manually","retry":{"attempts":2,"delay":"1h","maxDelay":"1h"},"work":{"kind":"shell","command":"test $DCRON_ATTEMPT = 2"}}""",
@@ -71,12 +71,12 @@ internal static class StoredJobs
 
     public static IEnumerable<string> Names => Settled.Keys.Concat(OfDkron.Keys).Concat(Pending.Keys);
 
-    /// <summary>As for <c>--set</c>: what the node is called that wrote the store, and will be called that reads it.</summary>
+    /// <summary>The <c>--set</c> values that the writing and the reading node share.</summary>
     public static readonly string[] Settings =
         ["dcron.node.tags.dc=eu", "dcron.history.max-age=0s", "dcron.scheduler.no-node-grace=10m", "dcron.limits.labels.\"pool=db\"=1", "dcron.client.timeout=25s"];
 
     public const string Node = "golden";
 
-    /// <summary>Was there, was drained, and left.</summary>
+    /// <summary>An executor that joined, was drained and then stopped.</summary>
     public const string OtherNode = "silver";
 }

@@ -6,7 +6,7 @@ using static Dcron.Fixtures.TestMachine;
 
 namespace Dcron.SystemTests.Trust;
 
-/// <summary>Two scheduler nodes and an executor on PostgreSQL, from their joins until the first of them is revoked.</summary>
+/// <summary>Two scheduler nodes and an executor on PostgreSQL, from joining until the first node is revoked.</summary>
 public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private const string Job = """{"name": "there", "schedule": "@manually", "work": {"kind": "noop"}, "target": {"tags": {"kind": "worker"}}}""";
@@ -20,7 +20,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         await ComeBackWithExpiredCertificatesAsync();
         await RevokeTheNodeThatSchedulesAsync();
 
-        // It has never been told of b but by the keeper, and b signs with a key that it got sealed.
+        // The worker knows of b only through the cluster's trust updates, and b signs with a CA key that it received encrypted.
         await worker.StopAsync();
         Expire(worker, signer: b);
         await worker.StartAsync();
@@ -64,7 +64,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
 
         var minted = Pem.WithKey(old.IssuePem(b.Config.Trust!.Identity, [], TimeProvider.System.GetUtcNow(), CertificateAuthority.Lifetime));
         Assert.Matches("an untrusted CA", worker.Config.Trust!.Check(minted).Refusal);
-        // By the token of the old authority.
+        // The token that was issued under the old CA still works.
         Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", Done(await b.DcronAsync("node certificates")));
         await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
         await a.StopAsync();

@@ -1,13 +1,13 @@
 namespace Dcron.SystemTests.Trust;
 
-/// <summary>A node on SQLite that was open, with one job; then <c>init</c> was run, and it was started by the same line as before.</summary>
+/// <summary>A SQLite node with one job that first ran unauthenticated, and was restarted with the same arguments after <c>init</c>.</summary>
 public sealed class FirstNode : IAsyncLifetime
 {
     internal TestMachine Machine { get; } = new("first");
 
     public string Token { get; private set; } = "";
 
-    /// <summary>What <c>init</c> and <c>dcron node invite</c> complained of while it was running, and open.</summary>
+    /// <summary>The errors that <c>init</c> and <c>dcron node invite</c> printed while the node ran unauthenticated.</summary>
     public string SaidWhileOpen { get; private set; } = "";
 
     public async ValueTask InitializeAsync()

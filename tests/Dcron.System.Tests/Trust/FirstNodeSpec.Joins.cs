@@ -10,7 +10,7 @@ using static Dcron.Fixtures.TestMachine;
 
 namespace Dcron.SystemTests.Trust;
 
-// What a machine meets that wants to join it.
+// Tests of joining the first node.
 public sealed partial class FirstNodeSpec
 {
     [Fact]

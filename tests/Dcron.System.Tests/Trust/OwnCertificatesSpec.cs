@@ -11,7 +11,7 @@ using static Dcron.Fixtures.TestMachine;
 
 namespace Dcron.SystemTests.Trust;
 
-/// <summary>Certificates of a company's authority, by way of an intermediate one.</summary>
+/// <summary>Certificates from a company's own root CA, issued through an intermediate CA.</summary>
 public sealed class OwnCertificatesSpec : IAsyncDisposable
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
@@ -129,7 +129,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         names.AddIpAddress(IPAddress.Loopback);
         if (name.Contains('.')) names.AddDnsName(name);
         var own = Make(name, Between, [names.Build(), .. more]);
-        // As Windows writes it: a byte order mark, and its line ends.
+        // With a byte order mark and CRLF, as Windows writes it.
         File.WriteAllText(In(machine, "root.pem"), "\uFEFF" + Pem.Of([Root]).ReplaceLineEndings("\r\n"));
         File.WriteAllText(In(machine, "chain.pem"), Pem.Of([own, Between]));
         File.WriteAllText(In(machine, "key.pem"), own.GetECDsaPrivateKey()!.ExportECPrivateKeyPem());

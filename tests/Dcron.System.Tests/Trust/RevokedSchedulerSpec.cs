@@ -4,7 +4,7 @@ using static Dcron.Fixtures.TestMachine;
 
 namespace Dcron.SystemTests.Trust;
 
-/// <summary>A scheduler node that was revoked while it was off, and so still believes its old trust files.</summary>
+/// <summary>A scheduler node that was revoked while offline, so its trust files are stale.</summary>
 public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private readonly TestMachine good = new("good"), revoked = new("revoked");

@@ -4,11 +4,11 @@ using Dcron.SystemTests.SignIn;
 
 namespace Dcron.SystemTests.Ui.Access;
 
-/// <summary>Role by label by page, each caller in one circuit, and all that the node sends over it.</summary>
+/// <summary>Checks every combination of role, label scope and page. Each caller uses one Blazor circuit, and all data sent over it is inspected.</summary>
 [Collection(ClosedCluster.Name)]
 public sealed class RolesInPagesSpec(ClosedCluster cluster)
 {
-    // What a page says when it has read all that it shows, and what it offers to whom.
+    // For each page: text that appears once it has loaded, and its controls with the right that each needs.
     private static readonly Dictionary<string, (string Says, (string Words, Right Right)[] Offers)> Pages = new()
     {
         ["/"] = ("Next runs", []),
@@ -43,7 +43,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     [Fact]
     public async Task Each_is_sent_and_offered_what_is_theirs_and_nothing_else()
     {
-        // It keeps what is watched for all jobs alive while the others look.
+        // This page keeps the unscoped subscriptions active while the other callers browse.
         await using var all = await cluster.OpenAsync("", cluster.AdminToken);
         await all.UntilSaysAsync("db-payroll");
         await using var page = await cluster.OpenAsync();
