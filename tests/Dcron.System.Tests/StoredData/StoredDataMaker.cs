@@ -23,7 +23,7 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
     [InlineData("sqlite")]
     [InlineData("postgresql")]
     [InlineData("etcd")]
-    public async Task Makes_a_store_of_the_release_that_is_asked_for(string kind)
+    public async Task Archives_a_store_of_the_requested_release(string kind)
     {
         var folder = PathOf(Format);
         Directory.CreateDirectory(folder);

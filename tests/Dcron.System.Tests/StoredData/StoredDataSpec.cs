@@ -11,7 +11,7 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
 
     [Theory]
     [MemberData(nameof(Stores))]
-    public async Task Opens_whole_goes_on_and_opens_again(string format, string kind)
+    public async Task Reads_all_data_resumes_pending_work_and_survives_a_restart(string format, string kind)
     {
         await using var store = await KeptStore.StartAsync(kind, postgres);
         await store.UnpackAsync(Path.Combine(Here(), format, kind + ".zip"));

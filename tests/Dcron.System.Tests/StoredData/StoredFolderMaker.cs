@@ -35,7 +35,7 @@ public sealed class StoredFolderMaker : IAsyncDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task Makes_the_data_folder_of_the_release_that_is_asked_for()
+    public async Task Archives_the_data_directory_of_the_requested_release()
     {
         Directory.CreateDirectory(PathOf(Format));
         await InitializeAsync();

@@ -14,7 +14,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
     private readonly TestMachine a = new("a"), b = new("b"), worker = new("worker");
 
     [Fact]
-    public async Task A_cluster_outlives_its_certificates_its_first_node_and_its_authority()
+    public async Task A_cluster_survives_certificate_expiry_first_node_revocation_and_CA_rotation()
     {
         await JoinAllAsync();
         await ComeBackWithExpiredCertificatesAsync();

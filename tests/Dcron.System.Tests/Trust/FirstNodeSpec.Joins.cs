@@ -14,7 +14,7 @@ namespace Dcron.SystemTests.Trust;
 public sealed partial class FirstNodeSpec
 {
     [Fact]
-    public async Task Lets_one_machine_in_by_the_line_of_an_invitation()
+    public async Task An_invitation_admits_exactly_one_node()
     {
         var line = Done(await first.DcronAsync("node invite")).TrimEnd().Split(' ');
         await using var second = new TestMachine("second");
@@ -31,7 +31,7 @@ public sealed partial class FirstNodeSpec
     [Theory]
     [InlineData(null)]
     [InlineData("LANG")]
-    public async Task A_node_that_joins_gives_jobs_a_minimal_environment_unless_it_is_given_a_list(string? chosen)
+    public async Task A_joined_node_gives_jobs_a_minimal_environment_by_default(string? chosen)
     {
         Done(await JoinAsync(await first.InviteAsync(), chosen is null ? [] : ["--set", $"{InheritedVariables.Key}={chosen}"]));
 
@@ -39,7 +39,7 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
-    public async Task A_node_that_joins_adopts_commands_where_the_platform_can()
+    public async Task A_joined_node_adopts_commands_where_the_platform_supports_it()
     {
         Done(await JoinAsync(await first.InviteAsync()));
 
@@ -47,7 +47,7 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
-    public async Task Says_what_is_wrong_with_a_join_and_keeps_the_invitation()
+    public async Task A_failed_join_reports_the_cause_and_leaves_the_invitation_valid()
     {
         var good = await first.InviteAsync();
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -83,7 +83,7 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
-    public async Task Answers_again_when_a_machine_could_not_keep_the_answer()
+    public async Task A_join_can_be_retried_after_failing_to_save_the_response()
     {
         var token = await first.InviteAsync();
         var inTheWay = Directory.CreateDirectory(Path.Combine(next.Data, "node.conf.new"));
@@ -96,7 +96,7 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
-    public async Task Leaves_a_node_of_another_cluster_as_it_is()
+    public async Task Join_leaves_a_node_of_another_cluster_unchanged()
     {
         Done(await next.InitAsync());
 
@@ -104,7 +104,7 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
-    public async Task Renews_for_the_holder_of_a_key_until_its_node_is_replaced()
+    public async Task Renews_a_certificate_for_the_key_holder_until_the_node_is_replaced()
     {
         await using TestMachine old = new("twin"), anew = new("twin");
         Done(await old.JoinAsync(first.Address, await first.InviteAsync()));
@@ -121,7 +121,7 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
-    public async Task Tells_of_later_nodes_to_one_that_was_off_while_an_authority_was_rolled_in()
+    public async Task A_node_that_missed_a_CA_rotation_learns_of_newer_nodes()
     {
         await using var later = new TestMachine("later");
         Done(await JoinAsync(await first.InviteAsync()));

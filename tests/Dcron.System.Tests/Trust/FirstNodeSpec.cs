@@ -14,7 +14,7 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     private readonly TestMachine next = new("n" + Guid.NewGuid().ToString("n"));
 
     [Fact]
-    public async Task Has_all_that_it_had_when_it_was_open()
+    public async Task Keeps_its_jobs_and_settings_after_authentication_is_enabled()
     {
         Assert.Matches("(?s)is in use by another process.*This cluster is unauthenticated", node.SaidWhileOpen);
         Assert.Single((await first.JsonAsync("job list")).EnumerateArray());
@@ -22,7 +22,7 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     }
 
     [Fact]
-    public async Task Is_known_to_the_command_line_by_nothing_but_a_token()
+    public async Task The_CLI_needs_only_a_token_to_trust_the_node()
     {
         Assert.Equal("", await ComplaintAsync(node.Token));
         Assert.Matches("not trusted.*Set DCRON_TOKEN", await ComplaintAsync(""));
@@ -35,7 +35,7 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     }
 
     [Fact]
-    public async Task Is_asked_with_the_token_of_the_environment_before_that_of_the_context()
+    public async Task The_environment_token_takes_precedence_over_the_context_token()
     {
         var viewer = TokenIn(await first.DcronAsync("token create looks --role viewer"));
 
@@ -43,7 +43,7 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     }
 
     [Fact]
-    public async Task Takes_a_new_administrators_token_while_it_runs() =>
+    public async Task Accepts_a_new_admin_token_without_a_restart() =>
         Assert.Equal("", await ComplaintAsync(TokenIn(await first.DcrondAsync("admin-token", "--data-dir", first.Data))));
 
     [Theory]
@@ -51,10 +51,10 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     [InlineData("node invite --roles boss --for 31d", "(?s)roles: must be.*for: must be")]
     [InlineData("node revoke first", "Send the request to another node")]
     [InlineData("node revoke nobody", "dcron node certificates")]
-    public async Task Says_why_it_refuses(string line, string said) => Assert.Matches(said, (await first.DcronAsync(line)).Error);
+    public async Task Explains_rejected_invite_and_revoke_commands(string line, string said) => Assert.Matches(said, (await first.DcronAsync(line)).Error);
 
     [Fact]
-    public async Task Bounds_headers_bodies_and_slow_requests()
+    public async Task Limits_header_size_body_size_and_request_duration()
     {
         const string post = "POST /trust/join HTTP/1.1\r\nHost: first\r\n";
 

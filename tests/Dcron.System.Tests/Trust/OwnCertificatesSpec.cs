@@ -21,7 +21,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     private readonly TestMachine cron = new("cron"), web = new("web-1");
 
     [Fact]
-    public async Task Make_a_cluster_by_settings_alone_and_are_renewed_and_revoked_while_it_runs()
+    public async Task Nodes_form_a_cluster_from_settings_and_renew_and_revoke_certificates_online()
     {
         Give(cron, "cron");
         var first = Give(web, "web-1");
@@ -45,7 +45,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Are_refused_at_the_start_where_other_nodes_would_refuse_them()
+    public async Task Startup_rejects_a_certificate_that_other_nodes_would_reject()
     {
         Give(cron, "stranger");
         Assert.Matches("assigns no role to stranger", await ProblemAsync());
@@ -65,7 +65,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Are_shown_by_HTTPS_as_soon_as_both_files_are_renewed_but_not_to_who_joins()
+    public async Task HTTPS_reloads_a_renewed_certificate_and_key_but_joins_use_the_node_certificate()
     {
         var (first, second, clock) = (Give(cron, "first"), Give(web, "second"), new FakeTimeProvider());
         Done(await cron.InitAsync("--set", $"dcron.http.tls.certificate={In(cron, "chain.pem")}", "--set", $"dcron.http.tls.key={In(cron, "key.pem")}"));
@@ -84,7 +84,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Name_the_only_further_hosts_that_a_node_answers_to_which_asks_nobody()
+    public async Task An_unauthenticated_node_accepts_only_localhost_and_its_certificate_host_names()
     {
         var own = Give(cron, "cron.example.org");
         await cron.StartAsync([

@@ -41,7 +41,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     };
 
     [Fact]
-    public async Task Each_is_sent_and_offered_what_is_theirs_and_nothing_else()
+    public async Task Each_caller_receives_only_permitted_data_and_controls()
     {
         // This page keeps the unscoped subscriptions active while the other callers browse.
         await using var all = await cluster.OpenAsync("", cluster.AdminToken);
@@ -71,7 +71,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task The_first_picture_of_a_page_keeps_to_the_same()
+    public async Task Prerendered_pages_enforce_the_same_permissions()
     {
         using var viewer = cluster.Visitor();
         await viewer.SignInAsync(await cluster.TokenAsync("first-picture", "viewer", "web"));

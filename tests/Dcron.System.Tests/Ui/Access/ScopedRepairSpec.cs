@@ -9,7 +9,7 @@ namespace Dcron.SystemTests.Ui.Access;
 public sealed class ScopedRepairSpec(ClosedCluster cluster)
 {
     [Fact]
-    public async Task A_caller_with_a_label_scope_sees_no_name_of_another_teams_step()
+    public async Task A_label_scoped_caller_cannot_see_the_names_of_other_teams_jobs()
     {
         (string Name, string Team, string? After)[] jobs = [("hr-secret", "hr", null), ("shop-load", "shop", "hr-secret"), ("shop-mail", "shop", "shop-load")];
         foreach (var (name, team, parent) in jobs)
@@ -43,7 +43,7 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task An_administrator_is_told_that_no_channel_is_configured()
+    public async Task An_administrator_is_warned_that_no_channel_is_configured()
     {
         await using var page = await cluster.OpenAsync("", cluster.AdminToken);
 
