@@ -3,7 +3,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>A slow connection: the node hears nothing from the moment that a dialog appears until the test has used the dialog.</summary>
+/// <summary>Simulates a slow connection: the browser's messages are held back from the moment a dialog appears until the test has used it.</summary>
 [Collection(UiCollection.Name)]
 public sealed class DialogFocusSpec(UiCluster ui)
 {
@@ -64,7 +64,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
         await Expect(page.Named(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
     }
 
-    // Each change of the theme is a round trip that leaves the focus alone. Setting up a dialog takes fewer than these.
+    // Waits for the dialog's setup with theme changes. Each is a round trip that leaves the focus alone, and the setup takes fewer than six.
     private static async Task ReleaseAsync(UiPage page)
     {
         await page.Page.EvaluateAsync("release()");

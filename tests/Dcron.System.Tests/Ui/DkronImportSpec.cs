@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>The jobs of a running Dkron are copied by the web UI. The Dkron is a Dcron that speaks as one, below <c>/v1</c>.</summary>
+/// <summary>Imports jobs from a running Dkron in the web UI. A Dcron node simulates Dkron through its <c>/v1</c> API.</summary>
 [Collection(UiCollection.Name)]
 public sealed class DkronImportSpec(UiCluster ui)
 {

@@ -178,7 +178,7 @@ public sealed class EditorPageSpec(UiCluster ui)
 
     private Task PutAsync(string schedule) => ui.Cluster.Nodes[0].PutJobAsync("by-two", new { schedule, work = new { kind = "noop" } });
 
-    // As the scheduler knows it: one that is slow to answer is replaced by what the node has heard before, and the answer says so.
+    // Retries until the scheduler itself responds. If it is slow, the node serves its read model and marks the response as stale.
     private async Task<JsonElement> JobAsync(string name)
     {
         JsonElement job = default;

@@ -12,10 +12,7 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>
-/// The jobs of an invented shop, for the browser tests and the manual's screenshots: six teams, a week of seeded history, and one incident. The
-/// incident really happens: the order database refuses connections, which fails two jobs and blocks a workflow.
-/// </summary>
+/// <summary>A fictional shop's jobs, for the browser tests and the manual's screenshots: six teams, a week of seeded history and one incident. The incident runs live: the order database refuses connections, which fails two jobs and blocks a workflow.</summary>
 internal sealed class Estate(string directory, DateTimeOffset now)
 {
     private const int MaxRunsPerJob = 170;
@@ -97,7 +94,7 @@ internal sealed class Estate(string directory, DateTimeOffset now)
     private readonly List<JobState> jobs = [];
     private readonly List<AttemptRecord> history = [];
 
-    /// <param name="node">Of an empty cluster.</param>
+    /// <param name="node">A node of an empty cluster.</param>
     /// <param name="directory">Receives the jobs' scripts.</param>
     public static async Task RestoreAsync(TestNode node, string connectionString, string directory)
     {

@@ -3,11 +3,11 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Every page, in both colours, on a desk and on a phone: it is drawn without a complaint, and all can use it.</summary>
+/// <summary>Checks that every page renders without errors and is accessible, in both themes and at desktop and phone sizes.</summary>
 [Collection(UiCollection.Name)]
 public sealed class EveryPageSpec(UiCluster ui)
 {
-    /// <summary>Address, and the name of its picture.</summary>
+    /// <summary>Each page's address and screenshot name.</summary>
     public static TheoryData<string, string> Pages => new()
     {
         { "", "overview" },

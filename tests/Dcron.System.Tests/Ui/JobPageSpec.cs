@@ -70,7 +70,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Named(AriaRole.Button, "Identify yourself").ClickAsync();
         await page.Page.GetByLabel("Your name").FillAsync("Grace Höpper");
         await page.Named(AriaRole.Button, "Save").ClickAsync();
-        // The page begins anew, and then the dialog is gone.
+        // Saving reloads the page, which closes the dialog.
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
         await page.UntilLiveAsync();
         await page.Named(AriaRole.Button, "Run now").ClickAsync();

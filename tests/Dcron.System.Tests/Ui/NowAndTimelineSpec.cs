@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>What a person looks for on the first page and on the timeline.</summary>
+/// <summary>Common tasks on the overview page and the timeline.</summary>
 [Collection(UiCollection.Name)]
 public sealed class NowAndTimelineSpec(UiCluster ui)
 {
@@ -85,7 +85,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("timeline?day=2030-12-31");
         await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();
 
-        // 14:07 UTC is 15:07 in the browser's Berlin.
+        // 14:07 UTC is 15:07 in the browser's time zone, Europe/Berlin.
         await page.Named(AriaRole.Link, "15:00").ClickAsync();
         await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
         var wide = await page.Named(AriaRole.Region, "Due").EvaluateAsync<bool>("list => list.getBoundingClientRect().width > innerWidth / 2");

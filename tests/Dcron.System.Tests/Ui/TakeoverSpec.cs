@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>A page outlives the scheduler, and even its own node.</summary>
+/// <summary>Checks that an open page survives a scheduler failover and a restart of its own node.</summary>
 [Collection(UiCollection.Name)]
 public sealed class TakeoverSpec(UiCluster ui)
 {

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Debian's Chromium.</summary>
+/// <summary>Runs Debian's Chromium through Playwright.</summary>
 public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsyncDisposable
 {
     private static readonly string[] Arguments =
@@ -14,10 +14,10 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
         "--js-flags=--max-lazy --no-opt --no-maglev",
     ];
 
-    // The first draws the same pages without a window around each.
+    // Prefer the headless shell, which renders the same pages without the cost of a window.
     private static readonly string[] Programs = ["chromium-headless-shell", "chromium"];
 
-    // A used context has cached the UI's files, and its process has compiled the scripts.
+    // Contexts are reused because they have cached the UI's files and compiled its scripts.
     private readonly ConcurrentStack<IBrowserContext> unused = new();
 
     public static async Task<UiBrowser> StartAsync(params IEnumerable<string> arguments)
@@ -28,8 +28,8 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
         return new UiBrowser(playwright, await playwright.Chromium.LaunchAsync(how));
     }
 
-    /// <summary>An empty page, with cookies of its own.</summary>
-    /// <param name="log">The node's, for when the page complains.</param>
+    /// <summary>Opens a blank page with its own cookies.</summary>
+    /// <param name="log">Returns the node's log, which is shown if the page reports an error.</param>
     public async Task<UiPage> OpenAsync(string node, Func<string> log, int width = 1440, bool dark = false)
     {
         var context = unused.TryPop(out var used) ? used : await NewContextAsync(node);

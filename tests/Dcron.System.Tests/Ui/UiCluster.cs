@@ -3,7 +3,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Three nodes with the <see cref="Estate"/> on them, and Debian's Chromium.</summary>
+/// <summary>Three nodes loaded with <see cref="Estate"/>, and a browser.</summary>
 public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 {
     private ThreeNodes? cluster;
@@ -16,7 +16,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     internal MailServer Mail { get; } = new();
 
-    /// <summary>Where pictures of the pages go, for whoever wants to look at them: <c>artifacts/screenshots</c>.</summary>
+    /// <summary>The screenshot directory, <c>artifacts/screenshots</c>.</summary>
     public static string Screenshots { get; } = Repository.PathOf("artifacts/screenshots");
 
     public async ValueTask InitializeAsync()
@@ -29,9 +29,9 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
         browser = await UiBrowser.StartAsync();
     }
 
-    /// <summary>Opens a page of a node in a browser of its own.</summary>
-    /// <param name="address">Below the node's, without a slash before it.</param>
-    /// <param name="node">The first one, where it is left out.</param>
+    /// <summary>Opens a page of a node in its own browser context.</summary>
+    /// <param name="address">Relative to the node's URL, without a leading slash.</param>
+    /// <param name="node">Defaults to the first node.</param>
     public async Task<UiPage> OpenAsync(string address, int width = 1440, bool dark = false, TestNode? node = null)
     {
         var asked = node ?? Cluster.Nodes[0];

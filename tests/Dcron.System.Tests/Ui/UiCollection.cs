@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>What a person does in a browser, on three real nodes that all these specs share: each uses jobs of its own names.</summary>
+/// <summary>Browser tests that share three real nodes, so each test must use its own job names.</summary>
 [CollectionDefinition(Name)]
 public sealed class UiCollection : ICollectionFixture<UiCluster>
 {

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Ui.Access;
 
-/// <summary>What people do in a browser where they are asked who they are.</summary>
+/// <summary>Browser tests on a cluster that requires authentication.</summary>
 [Collection(ClosedCluster.Name)]
 public sealed class SignedInPagesSpec(ClosedCluster cluster)
 {
@@ -13,7 +13,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     {
         await using var page = await cluster.OpenAsync();
         await page.Page.GotoAsync(page.UrlOf("tokens"));
-        // The first visit is loaded once more, in the zone of the browser.
+        // The first visit reloads once to apply the browser's time zone.
         await Expect(page.Page.Locator("html")).ToHaveAttributeAsync("data-zone", "Europe/Berlin");
         await LookAsync(page, "sign-in");
         await page.Named(AriaRole.Link, "Sign in with Example SSO").ClickAsync();
@@ -167,7 +167,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
 
     private static Task ClickAsync(UiPage page, string button) => page.Named(AriaRole.Button, button).ClickAsync();
 
-    // A run of axe is dear, and these pages are made of the same parts: so some are looked at in the dark, the others in the light.
+    // An axe scan is slow and these pages share their components, so each page is checked in only one theme.
     private static async Task LookAsync(UiPage page, string name, bool dark = false)
     {
         var colours = dark ? "dark" : "light";

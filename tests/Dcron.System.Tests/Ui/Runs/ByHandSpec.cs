@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Ui.Runs;
 
-/// <summary>What an operator starts and holds back, without a mouse.</summary>
+/// <summary>Manual runs, backfills and pauses, operated by keyboard only.</summary>
 [Collection(UiCollection.Name)]
 public sealed class ByHandSpec(UiCluster ui)
 {
