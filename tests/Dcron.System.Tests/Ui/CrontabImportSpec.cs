@@ -22,7 +22,7 @@ public sealed class CrontabImportSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task The_time_zone_of_the_viewer_does_not_move_an_existing_job()
+    public async Task Import_does_not_apply_the_browser_time_zone_to_an_existing_job()
     {
         var node = ui.Cluster.Nodes[0];
         await node.PutJobAsync("zone-kept", new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });

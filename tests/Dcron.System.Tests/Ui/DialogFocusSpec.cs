@@ -38,7 +38,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
     [Theory]
     [InlineData("Pause by label", "Label")]
     [InlineData("Pause all jobs", "Reason")]
-    public async Task A_form_takes_keys_as_soon_as_it_appears(string opener, string field)
+    public async Task A_form_accepts_typing_as_soon_as_it_appears(string opener, string field)
     {
         await using var page = await ui.OpenAsync("pauses");
         await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);

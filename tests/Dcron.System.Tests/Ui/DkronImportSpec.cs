@@ -9,7 +9,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class DkronImportSpec(UiCluster ui)
 {
     [Fact]
-    public async Task Copies_the_jobs_of_a_running_Dkron_paused_after_showing_them()
+    public async Task Previews_Dkron_jobs_and_imports_them_paused()
     {
         await using var old = await OneNode.StartInProcessAsync();
         foreach (var (name, schedule) in (ValueTuple<string, string>[])[("old-nightly", "0 0 3 * * *"), ("old-hourly", "@hourly")])

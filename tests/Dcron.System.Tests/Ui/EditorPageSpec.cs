@@ -71,7 +71,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Creates_a_job_from_yaml_which_the_form_follows()
+    public async Task Creates_a_job_from_YAML_and_keeps_the_form_in_sync()
     {
         await using var page = await ui.OpenAsync("new");
 
@@ -88,7 +88,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Has_again_what_was_written_when_the_page_is_loaded_again()
+    public async Task Restores_the_draft_after_a_reload()
     {
         await using var page = await ui.OpenAsync("new");
         await Yaml(page).FillAsync("name: half-written\n");
@@ -101,7 +101,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Says_that_somebody_changed_the_job_while_the_node_was_away()
+    public async Task Warns_when_a_restored_draft_is_based_on_an_outdated_revision()
     {
         foreach (var command in (string[])["echo 1", "echo 2"])
             await ui.Cluster.Nodes[0].PutJobAsync("half-edited", new { schedule = "@manually", work = new { kind = "shell", command } });
@@ -115,7 +115,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Makes_jobs_of_a_pasted_crontab()
+    public async Task Imports_jobs_from_a_pasted_crontab()
     {
         await using var page = await ui.OpenAsync("new");
 
@@ -139,7 +139,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Asks_who_runs_a_pasted_line_that_does_not_tell()
+    public async Task Asks_whether_an_ambiguous_crontab_line_names_a_user()
     {
         await using var page = await ui.OpenAsync("new");
 
@@ -152,7 +152,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Shows_what_somebody_else_changed_meanwhile_and_puts_both_together()
+    public async Task Shows_a_concurrent_edit_and_merges_both_changes()
     {
         await PutAsync("0 3 * * *");
         await using var page = await ui.OpenAsync("jobs/by-two/edit");

@@ -21,7 +21,7 @@ public sealed class EveryPageSpec(UiCluster ui)
     };
 
     [Theory, MemberData(nameof(Pages))]
-    public async Task Is_drawn_and_accessible(string address, string name)
+    public async Task Renders_and_is_accessible(string address, string name)
     {
         await using var page = await ui.OpenAsync(address, dark: true);
         await page.UntilSaysAsync(address is "" or "jobs" or "jobs/orders-extract" ? "code 2" : "Dcron");
@@ -32,7 +32,7 @@ public sealed class EveryPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task All_others_hold_at_twice_the_size()
+    public async Task The_remaining_pages_are_usable_at_200_percent_zoom()
     {
         await using var page = await ui.OpenAsync("nodes");
         await page.Page.SetViewportSizeAsync(720, 450);
@@ -50,7 +50,7 @@ public sealed class EveryPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task What_cannot_be_read_is_noticed()
+    public async Task The_accessibility_check_detects_low_contrast()
     {
         await using var page = await ui.OpenAsync("not-found");
         await page.Page.EvaluateAsync("document.querySelector('h1').style.color = '#ddd'");
@@ -58,7 +58,7 @@ public sealed class EveryPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public void The_navigation_leads_to_pages_that_exist_and_knows_their_rights() =>
+    public void Navigation_links_lead_to_existing_pages_and_require_their_rights() =>
         Assert.All(Place.All.SelectMany(place => place.Pages), link => Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]]));
 
     [Fact]

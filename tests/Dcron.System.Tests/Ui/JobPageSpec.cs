@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class JobPageSpec(UiCluster ui)
 {
     [Fact]
-    public async Task Runs_a_job_with_other_variables_follows_its_output_and_ends_it()
+    public async Task Runs_a_job_with_overrides_streams_its_output_and_kills_it()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("by-hand", new { schedule = "@manually", work = new { kind = "shell", command = "echo \"for $WHOM: <b>&</b>\"; printf '\\033[31mred\\033[0m\\n'; for i in $(seq 600); do echo line $i; sleep 0.1; done" } });
         await using var page = await ui.OpenAsync("jobs/by-hand", node: ui.Cluster.Nodes[1]);
@@ -41,7 +41,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Leads_with_a_hung_run_and_collapses_the_skips_behind_it()
+    public async Task Shows_a_hung_run_first_and_collapses_the_skipped_runs()
     {
         var work = new { kind = "shell", command = "echo waiting for a lock; sleep 600" };
         await ui.Cluster.Nodes[0].PutJobAsync("hung", new { schedule = "@every 1s", overlap = "skip", work });
@@ -62,7 +62,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Says_who_asked_for_a_run()
+    public async Task Shows_who_triggered_a_run()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("by-whom", new { schedule = "@manually", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs/by-whom");
@@ -80,7 +80,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Tells_why_a_due_time_did_not_run()
+    public async Task Explains_why_a_due_time_did_not_run()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("nowhere", new { schedule = "@every 1s", work = new { kind = "noop" }, target = new { tags = new { dc = "mars" } } });
         await using var page = await ui.OpenAsync("jobs/nowhere");
@@ -91,7 +91,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Tells_why_by_the_clock_of_the_reader_and_without_commands()
+    public async Task Explanations_use_the_browser_time_zone_and_omit_CLI_commands()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("at-rest", new { schedule = "0 3 * * *", work = new { kind = "noop" } });
         using var pause = await ui.Cluster.Nodes[0].Http.PostAsJsonAsync("/api/jobs/at-rest/pause", new { reason = "migration", by = "Ada" });
@@ -103,7 +103,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Shows_what_changed_since_an_earlier_revision_and_brings_that_back()
+    public async Task Shows_the_diff_to_an_earlier_revision_and_restores_it()
     {
         foreach (var command in (string[])["echo first", "echo second"])
             await ui.Cluster.Nodes[0].PutJobAsync("changed", new { schedule = "0 3 * * *", work = new { kind = "shell", command } });
@@ -124,7 +124,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Tells_of_an_instant_that_is_asked_about()
+    public async Task Explains_what_was_due_at_a_given_time()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("asked", new { schedule = "0 3 * * *", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs/asked?tab=why");
@@ -136,7 +136,7 @@ public sealed class JobPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Goes_to_the_other_jobs_when_it_is_deleted_and_brings_it_back()
+    public async Task Deleting_returns_to_the_job_list_and_the_job_can_be_restored()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("not-wanted", new { schedule = "@manually", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs/not-wanted");
@@ -159,7 +159,7 @@ public sealed class JobPageSpec(UiCluster ui)
     [Theory]
     [InlineData("jobs/never-was")]
     [InlineData("jobs/My%20Job")]
-    public async Task Says_what_a_job_is_that_does_not_exist(string address)
+    public async Task Shows_not_found_for_an_unknown_job(string address)
     {
         await using var page = await ui.OpenAsync(address);
 

@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class JobsPageSpec(UiCluster ui)
 {
     [Fact]
-    public async Task Pauses_the_selected_jobs_and_says_what_became_of_them()
+    public async Task Pauses_the_selected_jobs_and_reports_the_result()
     {
         await PutAsync("many-one", "many-two", "many-three", "many-not-this");
         await using var page = await ui.OpenAsync("jobs?q=many-");
@@ -27,7 +27,7 @@ public sealed class JobsPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Shows_the_same_jobs_when_it_is_loaded_again()
+    public async Task Keeps_filters_and_sort_order_after_a_reload()
     {
         await PutAsync("kept-one", "kept-two", "kept-three");
         await using var page = await ui.OpenAsync("jobs");
@@ -49,7 +49,7 @@ public sealed class JobsPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Is_where_it_was_when_somebody_comes_back_to_it()
+    public async Task Restores_the_scroll_position_on_back_navigation()
     {
         await using var page = await ui.OpenAsync("jobs");
         await page.Page.SetViewportSizeAsync(1440, 300);
@@ -79,7 +79,7 @@ public sealed class JobsPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Lists_failing_jobs_first_and_twenty_on_a_screen_and_its_counts_filter()
+    public async Task Lists_failing_jobs_first_filters_by_state_and_fits_twenty_rows()
     {
         await using var page = await ui.OpenAsync("jobs?label=team%3Dshop");
         var names = page.Page.Locator("tr.job .name a");

@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class NodesPageSpec(UiCluster ui)
 {
     [Fact]
-    public async Task Finds_nodes_by_group_and_by_name_and_keeps_that_in_its_address()
+    public async Task Filters_nodes_by_group_and_name_and_keeps_filters_in_the_URL()
     {
         await using var page = await ui.OpenAsync("nodes?group=rack");
         await page.Named(AriaRole.Link, "without this tag").ClickAsync();
@@ -19,7 +19,7 @@ public sealed class NodesPageSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Takes_a_node_out_of_work_and_back()
+    public async Task Drains_and_undrains_a_node()
     {
         await using var page = await ui.OpenAsync("nodes");
         var row = page.Page.Locator("tr", new PageLocatorOptions { HasText = "node=n3" });

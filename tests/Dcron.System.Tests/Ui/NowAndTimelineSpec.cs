@@ -61,7 +61,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Lifts_a_pause_of_all_jobs_with_a_label()
+    public async Task Resumes_a_label_pause()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("now-held", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "tape" } });
         using var pause = await ui.Cluster.Nodes[0].Http.PostAsJsonAsync("/api/pauses", new { label = "pool=tape", reason = "The tape is full" });
@@ -79,7 +79,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Leads_from_the_day_to_the_minute_and_what_is_due_in_it()
+    public async Task Timeline_drills_down_from_a_day_to_the_jobs_due_in_a_minute()
     {
         await ui.Cluster.Nodes[0].PutJobAsync("timeline-yearly", new { schedule = "7 14 31 12 *", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("timeline?day=2030-12-31");
@@ -100,7 +100,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task Says_what_is_no_time_and_shows_today()
+    public async Task Timeline_reports_an_invalid_date_and_shows_today()
     {
         await using var page = await ui.OpenAsync("timeline?day=tomorrow");
 

@@ -9,7 +9,7 @@ namespace Dcron.SystemTests.Ui.Access;
 public sealed class SignedInPagesSpec(ClosedCluster cluster)
 {
     [Fact]
-    public async Task An_administrator_comes_by_the_provider_sees_to_tokens_and_nodes_finds_it_in_the_audit_and_signs_out()
+    public async Task An_administrator_uses_SSO_manages_tokens_and_nodes_audits_and_signs_out()
     {
         await using var page = await cluster.OpenAsync();
         await page.Page.GotoAsync(page.UrlOf("tokens"));
@@ -33,7 +33,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task An_editor_stays_within_their_labels_and_finds_the_draft_again_after_a_revocation()
+    public async Task An_editor_is_limited_to_their_labels_and_keeps_a_draft_after_revocation()
     {
         await using var page = await cluster.OpenAsync("new", await cluster.TokenAsync("drafter", "editor", "web"));
         var yaml = page.Page.Locator(".yaml textarea");
@@ -60,7 +60,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task A_page_is_emptied_when_its_sign_in_expires_also_where_the_browser_stays()
+    public async Task An_expired_session_clears_the_page_even_without_a_redirect()
     {
         await using var page = await cluster.OpenAsync("jobs", await cluster.TokenAsync("brief", "viewer"));
         await page.Page.EvaluateAsync("() => { dcron.ended = () => {}; }");
@@ -73,7 +73,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     }
 
     [Fact]
-    public async Task A_page_that_has_lost_its_connection_comes_back_as_who_is_signed_in_then()
+    public async Task A_disconnected_page_reconnects_as_the_currently_signed_in_user()
     {
         await using var page = await cluster.OpenAsync("me", cluster.AdminToken);
         page.MayComplain = true;

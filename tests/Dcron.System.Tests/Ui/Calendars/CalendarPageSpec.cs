@@ -11,7 +11,7 @@ public sealed class CalendarPageSpec(UiCluster ui)
     private readonly int year = TimeProvider.System.GetUtcNow().Year + 1;
 
     [Fact]
-    public async Task A_calendar_is_made_with_the_keys_named_by_a_job_and_deleted_after_it()
+    public async Task Creates_a_calendar_by_keyboard_and_deletes_it_only_when_unused()
     {
         var node = ui.Cluster.Nodes[0];
         await using var page = await ui.OpenAsync("calendars");

@@ -12,7 +12,7 @@ public sealed class ByHandSpec(UiCluster ui)
     private TestNode Node => ui.Cluster.Nodes[0];
 
     [Fact]
-    public async Task Inputs_go_from_the_editor_over_the_form_to_the_process_as_text()
+    public async Task Inputs_defined_in_the_editor_reach_the_process_as_literal_text()
     {
         const string command = """echo "$DCRON_INPUT_DAY $DCRON_INPUT_REGION $DCRON_INPUT_NOTE"; echo sent $(seq 4100 4160); echo 'two have no address' >&2""";
         object[] inputs = [new { name = "region", choices = new[] { "eu", "us" }, @default = "eu" }, new { name = "note", @default = "" }];
@@ -50,7 +50,7 @@ public sealed class ByHandSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task A_scheduled_run_gets_the_defaults_and_long_output_is_drawn_from_its_end()
+    public async Task A_scheduled_run_gets_default_inputs_and_long_output_shows_its_tail()
     {
         var work = new { kind = "shell", command = "seq -f 'row %g.' \"$DCRON_INPUT_ROWS\"" };
         await Node.PutJobAsync("rows", new { schedule = "@every 1s", ephemeral = true, work, inputs = new[] { new { name = "rows", @default = 600 } } });
@@ -69,7 +69,7 @@ public sealed class ByHandSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task A_backfill_waits_in_the_queue_is_cut_short_and_is_found_on_the_timeline()
+    public async Task A_queued_backfill_is_partly_cancelled_and_appears_on_the_timeline()
     {
         var (labels, day) = (new { pool = "warehouse" }, $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}");
         await Node.PutJobAsync("vacuum", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
@@ -104,7 +104,7 @@ public sealed class ByHandSpec(UiCluster ui)
     }
 
     [Fact]
-    public async Task A_label_and_all_jobs_are_paused_and_go_on()
+    public async Task Pauses_and_resumes_a_label_and_all_jobs()
     {
         await Node.PutJobAsync("to-archive", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "archive" } });
         await using var page = await ui.OpenAsync("jobs?state=paused", width: 390);
