@@ -6,7 +6,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Real processes: a scheduler node and a linked executor, each with a watched crontab. It is one test, because starts are slow.</summary>
+/// <summary>A scheduler process and a linked executor process, each with a watched crontab. It is one test, because startup is slow.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class WatchedCrontabsSpec : IAsyncDisposable
 {
@@ -60,13 +60,13 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         File.Delete(FileOf("a"));
         await UntilAsync("the linked executor runs the once line", () => Runs("shared", "x v2").Count > 0);
 
-        // The watched jobs exist in the cluster that a backup is restored into, and take their pauses from it.
+        // The watched jobs already exist in the cluster, and the restore applies their pauses from the backup.
         foreach (var command in new[] { $"job pause {plain}", $"backup create {folder}/backup", $"job resume {plain}", $"backup restore {folder}/backup" })
             TestMachine.Done(await RunCliAsync(command));
         Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
 
         foreach (var node in new[] { x, Scheduler }) Assert.Equal(0, await node.TerminateAsync());
-        // The cluster's host also stops when the node only retries, and systemd would then end the service.
+        // The cluster's host also stops when the node retries its startup. Reporting that would make systemd stop the service.
         Assert.Equal(["READY=1"], Notifications().Distinct());
         Assert.Single(Runs("boot", "x"));
         Assert.Distinct(Runs(""));

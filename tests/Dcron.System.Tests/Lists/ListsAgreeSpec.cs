@@ -6,10 +6,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Lists;
 
-/// <summary>
-/// Whatever is done to jobs, and whoever dies meanwhile: each list has exactly the jobs that answer when they are asked for by name, in the
-/// same revision, paused or not. Over a real scheduler with its partitions, and the picture that lists are read from.
-/// </summary>
+/// <summary>Applies random changes, scheduler crashes and restarts to a real node. Every list from the read model must match the jobs fetched by name, including their revision and pause state.</summary>
 public sealed class ListsAgreeSpec : IAsyncLifetime
 {
     private const int Names = 24;
@@ -25,7 +22,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
     [Fact]
     public Task Lists_agree_with_what_is_asked_by_name() => RunAsync(seed: 1, steps: 60);
 
-    /// <summary>New seeds for as long as CsCheck_Time says in seconds. Run by <c>build.sh explore</c>.</summary>
+    /// <summary>Tries new seeds for <c>CsCheck_Time</c> seconds. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
     public async Task Lists_agree_whatever_happens()
     {
@@ -81,7 +78,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
         return SendAsync(HttpMethod.Put, $"/api/jobs/{job}", new { after = new { jobs = parents.Length > 0 ? parents : ["another"] }, work = new { kind = "noop" } });
     }
 
-    // What is refused (a circle, a job that is not there) changes nothing; while there is no scheduler it is asked again.
+    // Retries while there is no scheduler. A rejected request (a dependency cycle, a missing job) changes nothing.
     private async Task SendAsync(HttpMethod method, string path, object? body = null)
     {
         var status = HttpStatusCode.ServiceUnavailable;
@@ -112,7 +109,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
         await AgreesAsync("the page", NamesOf(jobs), PageAsync);
     }
 
-    // The picture of all jobs may be a moment late.
+    // Polls, because the read model may lag briefly.
     private async Task AgreesAsync(string list, string byName, Func<Task<string>> read)
     {
         var shown = "";
@@ -154,7 +151,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
         return $"{timeline.GetProperty("items").EnumerateArray().Sum(s => s.GetProperty("planned").GetInt32())} due";
     }
 
-    // As a browser gets it before it is live.
+    // Reads the prerendered HTML, as a browser gets it before the page is interactive.
     private async Task<string> PageAsync()
     {
         var page = await node.Http.GetStringAsync("/jobs");

@@ -11,7 +11,7 @@ public sealed class StartPagesSpec
     private const string FromCron = "docs/start/migrate-from-cron.md";
     private const string FromDkron = "docs/start/migrate-from-dkron.md";
 
-    // DebSpec and ImageSpec run its commands, with the real packages.
+    // DebSpec and ImageSpec run this page's commands with the real packages.
     private const string Installation = "docs/start/installation.md";
 
     private const string NextStep = "--- next step ---";
@@ -25,7 +25,7 @@ public sealed class StartPagesSpec
         END
         """;
 
-    // The /v1 API of a second node plays Dkron.
+    // The /v1 API of a second node simulates Dkron.
     private const string StartDkron = """
         dcrond --data-dir ~/dkron --set dcron.http.host=127.0.0.2 --set dcron.http.public-url=http://dkron:8080 \
           --set akka.remote.dot-netty.tcp.port=4054 > dkron.log 2>&1 &
@@ -69,7 +69,7 @@ public sealed class StartPagesSpec
         Assert.Equal(step.Shown, step.MissingFrom("scheduler  n1, term 2 since 2026-12-26T12:00:21.146Z\n"));
     }
 
-    /// <summary>In one session, because the other pages need the node that the first one starts.</summary>
+    /// <summary>Uses one session, because the other pages need the node that the first page starts.</summary>
     [Fact]
     public Task The_first_job_and_both_migrations_work_as_shown()
     {

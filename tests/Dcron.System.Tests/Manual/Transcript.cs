@@ -2,16 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.SystemTests.Manual;
 
-/// <summary>
-/// Reads the commands of a tutorial. An <c>sh</c> block is one step. In a <c>console</c> block, each line after a <c>$</c> prompt is a step, followed
-/// by its output, in which a line of three dots stands for omitted lines.
-/// </summary>
+/// <summary>Parses the commands of a tutorial. An <c>sh</c> block is one step. In a <c>console</c> block, each line with a <c>$</c> prompt is a step, followed by its output. A line of three dots marks omitted output.</summary>
 internal static partial class Transcript
 {
-    /// <summary>Put on the line before a block that the tests cannot run.</summary>
+    /// <summary>A marker for the line before a block that the tests cannot run.</summary>
     public const string NeedsSeveralMachines = "<!-- needs several machines -->";
 
-    /// <summary>Fails the test if the page has a block that is neither a step nor marked, so that none goes untested unnoticed.</summary>
+    /// <summary>Fails the test if a block is neither a step nor marked, so that no block is silently untested.</summary>
     public static IReadOnlyList<Step> StepsOf(Page page)
     {
         var unmarked = page with { Text = Marked().Replace(page.Text, "") };
@@ -31,7 +28,7 @@ internal static partial class Transcript
             select new Step(page.Path, lines[0], [.. lines.Skip(1).Where(line => line != "...")]);
     }
 
-    /// <summary>Replaces what differs from run to run: times, IDs, tokens, terms, column widths, and which of the standbys n2 and n3 is chosen.</summary>
+    /// <summary>Masks values that vary between runs: times, IDs, tokens, terms, column widths, and the choice between the standbys n2 and n3.</summary>
     private static string Normalize(string line) => string.Join(' ', Varying().Replace(line, "*").Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.ExplicitCapture;

@@ -4,10 +4,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>
-/// Seeded job documents of nearly 1 MiB, the limit of a request. Every single text is at its limit. The collections cannot all be full at
-/// once, so each job fills them in another order.
-/// </summary>
+/// <summary>Generates seeded job documents of nearly 1 MiB, the request size limit. Every text field is at its limit. The collections cannot all be full at once, so each job fills them in a different order.</summary>
 /// <param name="url">The address that HTTP jobs call.</param>
 internal sealed class LargeJobs(int seed, Uri url)
 {
@@ -15,13 +12,13 @@ internal sealed class LargeJobs(int seed, Uri url)
 
     private readonly Random random = new(seed);
 
-    /// <summary>One job for each collection of each kind of work, with the outcome that its runs have.</summary>
+    /// <summary>One job for each collection of each work kind, with its expected outcome.</summary>
     public IEnumerable<(JsonObject Document, string Outcome)> All() =>
         from kind in (string[])["shell", "arguments", "http", "foreign", "noop"]
         from first in CollectionsOf(kind)
         select (Document(kind, first), kind is "http" or "foreign" ? "Failed" : "Succeeded");
 
-    /// <summary>Exactly that many bytes of UTF-8, in characters of one to three bytes.</summary>
+    /// <summary>Generates exactly that many bytes of UTF-8, using characters of one to three bytes.</summary>
     public string Text(int bytes, string prefix = "")
     {
         var letter = "xé語"[random.Next(3)];

@@ -6,7 +6,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>Real processes: a scheduler, a member that executes and serves the API, and a linked executor. One scenario, because starts are slow.</summary>
+/// <summary>A scheduler, a member with the executor and API roles, and a linked executor. It is one test, because startup is slow.</summary>
 [Collection(ClustersCollection.Name)]
 [Trait("tier", "release")]
 public sealed class LargeJobsSpec : IAsyncDisposable
@@ -28,7 +28,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
         await scheduler.PutJobAsync("trigger", new { schedule = "@manually", work = new { kind = "noop" } });
         foreach (var (document, _) in jobs) await PutDependentAsync(scheduler, document);
 
-        // The request that restores an edited job holds its definition twice, and the earlier one.
+        // The request that restores an edited job contains its current definition twice, plus the earlier one.
         var edited = jobs[0].Document;
         edited["timeout"] = "1h";
         await PutDependentAsync(scheduler, edited);
@@ -88,7 +88,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    // Edits add labels beyond what one request can hold.
+    // Bulk edits add labels until the job exceeds the request size limit.
     private static async Task<string> PutOversizedAsync(TestNode scheduler, LargeJobs large)
     {
         const string name = "oversized";

@@ -4,7 +4,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>Real processes: two scheduler nodes, and two executors of which one knows only the first. One story, as starts are dear.</summary>
+/// <summary>Two scheduler processes and two executor processes, one of which has only the first scheduler as its seed. It is one test, because startup is slow.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposable
 {
@@ -13,7 +13,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
 
     private RunFile Runs => new(Path.Combine(folder, "runs"));
 
-    /// <summary>The scheduler node that stays.</summary>
+    /// <summary>The scheduler node that stays up and answers the test's requests.</summary>
     private TestNode Asked => nodes[1];
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         await UntilItRunsAsync();
         await UntilAsync("the clone is forgotten", async () => !await HasNameClashAsync());
 
-        // Only what the sleep and the crash struck in the middle of its start.
+        // Only attempts that were starting during the suspend or the crash may be lost.
         var unrun = await Runs.UnrunAsync(Asked, AllLogs);
         Assert.All(unrun, due => Assert.Equal("Lost y", $"{due.GetProperty("outcome")} {due.GetProperty("node")}"));
         (await Asked.Http.PostAsJsonAsync("/api/cluster/down?force=true", new { node = "x", reason = "its disk burns" })).EnsureSuccessStatusCode();
@@ -83,7 +83,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         await UntilAsync("it ends well", async () => $"{JsonNode.Parse(await Asked.Http.GetStringAsync($"/api/executions/{id}"))!["outcome"]}" == "Succeeded");
     }
 
-    // Awake, it still holds work that is long due, and some that has been given away.
+    // On resume, the node still holds overdue attempts, some of which have moved to another node.
     private async Task SleepUntilTakenOutAsync(TestNode node)
     {
         await node.SignalAsync("STOP");
@@ -102,7 +102,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     {
         await node.KillAsync();
         await UntilLoggedAsync(Asked, $"Node {node.Name} was downed: it has crashed");
-        // The list follows the log by a moment, and would show the dead process as the next one.
+        // The node list lags behind the log, so the dead process could be mistaken for the restarted one.
         await UntilUpAsync("x");
         node.Restart();
         await UntilUpAsync("x y");

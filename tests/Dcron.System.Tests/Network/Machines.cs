@@ -6,22 +6,19 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>A network namespace with an address, and a home folder that no other machine is told of.</summary>
+/// <summary>A simulated machine: a network namespace with an address and its own home directory.</summary>
 internal sealed record Machine(string Name, string Address, string Space, string Home)
 {
     public string DataDir => Path.Combine(Home, "data");
 
-    /// <summary>What comes before a command that is to run there.</summary>
+    /// <summary>The command prefix that runs a program on this machine.</summary>
     public string[] Inside => ["ip", "netns", "exec", Space, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
 }
 
-/// <summary>
-/// Machines at one bridge. Needs root. The bridge has a namespace of its own: whenever an address of the host changes, Chromium aborts
-/// the requests of the UI tests that run at the same time.
-/// </summary>
+/// <summary>Simulated machines on one network bridge. Needs root. The bridge has its own namespace, because Chromium aborts the requests of concurrent UI tests whenever an address of the host changes.</summary>
 internal sealed partial class Machines : IAsyncDisposable
 {
-    // Of the addresses that are set aside for tests of networks.
+    // Part of the range that is reserved for network tests.
     private const string Subnet = "198.18.0";
 
     private readonly string bridge = $"dcm{Environment.ProcessId}";
@@ -45,7 +42,7 @@ internal sealed partial class Machines : IAsyncDisposable
     /// <summary>Connects an HTTP client to a machine, from the bridge's namespace.</summary>
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext request, CancellationToken cancel)
     {
-        // A socket belongs to the namespace of the thread that creates it. A long-running task has a thread of its own, which ends with it.
+        // A socket belongs to the namespace of the thread that creates it. A long-running task gets a dedicated thread.
         var socket = await Task.Factory.StartNew(CreateSocket, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         try
         {
@@ -59,7 +56,7 @@ internal sealed partial class Machines : IAsyncDisposable
         }
     }
 
-    /// <summary>kill -9 of all that runs there.</summary>
+    /// <summary>Kills every process on the machine with SIGKILL.</summary>
     public static Task KillAsync(Machine machine) => Until.TrueAsync($"nothing runs on {machine.Name}", async () =>
     {
         var processes = (await ProgramRun.OfAsync(["ip", "netns", "pids", machine.Space])).OutLines;
@@ -85,7 +82,7 @@ internal sealed partial class Machines : IAsyncDisposable
         using var space = File.OpenHandle($"/run/netns/{bridge}");
         Assert.Equal(0, SetNamespace(space, 0));
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        // Threads that this one starts would inherit the namespace.
+        // Switch back, or threads started by this one would inherit the namespace.
         Assert.Equal(0, SetNamespace(host, 0));
         return socket;
     }

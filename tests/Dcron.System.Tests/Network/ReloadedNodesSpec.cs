@@ -4,7 +4,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>SIGHUP on real processes: a scheduler node and a linked executor.</summary>
+/// <summary>Tests configuration reload by SIGHUP on a scheduler process and a linked executor process.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ReloadedNodesSpec : IAsyncDisposable
 {
@@ -84,7 +84,7 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
 
     private async Task ReloadAsync(TestNode node, string text, string logged = "Reloaded the configuration")
     {
-        // A starting node may be reading the file.
+        // Replace the file atomically, because a starting node may be reading it.
         await File.WriteAllTextAsync(FileOf("next"), text);
         File.Move(FileOf("next"), FileOf(node.Name), overwrite: true);
         await node.SignalAsync("HUP");

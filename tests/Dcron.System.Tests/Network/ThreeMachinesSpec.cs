@@ -5,7 +5,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>Three machines that have a network in common and nothing else, made a cluster by init, invite and join, with the etcd that dcrond runs.</summary>
+/// <summary>Three machines that share only a network, and form a cluster on managed etcd through init, invite and join.</summary>
 [Trait("tier", "release")]
 public sealed class ThreeMachinesSpec : IAsyncDisposable
 {
@@ -66,13 +66,13 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         await UntilAsync("a run that was not armed before the kill", () => Runs.Read().Any(run => run.Due > killed + ThreeNodes.BeyondArmed));
         Assert.NotEqual(victim.Name, await SchedulerAsync(survivor));
 
-        // Only what the victim may have begun in its last moment is not run elsewhere, and the history says so.
+        // Only attempts that the killed node may just have started do not run elsewhere. They are recorded as lost.
         var unrun = await Runs.UnrunAsync(nodes[survivor], Logs);
         Assert.All(unrun, due => Assert.Equal(("Lost", victim.Name), (due.GetProperty("outcome").GetString(), due.GetProperty("node").GetString())));
         Assert.DoesNotMatch(Rejection, Logs());
     }
 
-    // etcd does not heed libfaketime. It is the nodes that would refuse its old certificates, as they would each other's.
+    // etcd ignores libfaketime, so only the nodes could reject expired certificates, whether etcd's or each other's.
     private async Task StartColdAsync(Machine[] all)
     {
         await Task.WhenAll(all.Select(Machines.KillAsync));
@@ -91,7 +91,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
 
     private TestNode Start(Machine machine, params IEnumerable<string> variables)
     {
-        // By the nodes' clock, so that a certificate which was not renewed is refused.
+        // Validate with the nodes' clock, so that a certificate that was not renewed is rejected.
         var tls = new SocketsHttpHandler { UseProxy = false, ConnectCallback = network.ConnectAsync };
         tls.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => Chains.Problem((X509Certificate2)shown!, token!.Fingerprint!, [], Now) is null;
         var http = new HttpClient(tls) { BaseAddress = new Uri($"https://{machine.Address}:8080") };
@@ -119,7 +119,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
             "--set", $"dcron.node.name={machine.Name}", "--set", ThreeNodes.ArmsBriefly, "--set", TestNode.ToleratesPauses,
         ]);
 
-    /// <summary>The words that it prints.</summary>
+    /// <summary>Runs a .NET program on the machine, and returns its output as words.</summary>
     private async Task<string[]> RunAsync(Machine machine, params string[] program)
     {
         var run = await ProgramRun.OfAsync([.. machine.Inside, "dotnet", .. program]);

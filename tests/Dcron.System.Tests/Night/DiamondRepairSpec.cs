@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Night;
 
-/// <summary>From the link in an alert to a repaired workflow, in a browser.</summary>
+/// <summary>Repairs a failed workflow in a browser, starting from the link in an alert.</summary>
 [Collection(UiCollection.Name)]
 public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
 {
@@ -197,13 +197,13 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await page.MoveAsync("runs?job=homeless&before=soon", "'soon' is not a valid time");
     }
 
-    // The tests of a collection share its cluster, and others look for their own jobs on the first screen of a list.
+    // Deletes the jobs, because other tests share the cluster and expect their own jobs on the first screen of a list.
     public async ValueTask DisposeAsync()
     {
         foreach (var job in created.Distinct().Reverse()) (await Node.Http.DeleteAsync($"/api/jobs/{job}")).Dispose();
     }
 
-    /// <returns>The due times, as execution IDs have them.</returns>
+    /// <returns>The due times, formatted as in execution IDs.</returns>
     private async Task<List<string>> BreakAsync(string name, int times, int failedBefore = 0)
     {
         team = name;

@@ -5,8 +5,8 @@ namespace Dcron.SystemTests.Night;
 
 internal static class DueSoon
 {
-    /// <summary>Gives a job one due time in a moment; a later one, if a busy machine let that pass before the job was there.</summary>
-    /// <param name="put">Puts the job with this schedule, and gives it as the API shows it.</param>
+    /// <summary>Schedules a job to run once, shortly. Retries with a later time if the due time passed before the job was saved.</summary>
+    /// <param name="put">Saves the job with the given schedule, and returns it from the API.</param>
     public static async Task<string> PutAsync(Func<string, Task<JsonElement>> put)
     {
         for (var seconds = 2; ; seconds *= 2)
