@@ -3,7 +3,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class UndoRestartSpec
 {
     [Fact]
-    public async Task Undo_survives_restarts_in_the_old_storage_format_and_a_mark_is_refused_there()
+    public async Task The_old_storage_format_keeps_undo_across_restarts_but_rejects_mark_succeeded()
     {
         await using var node = await OneNode.StartAsync("dcron.cluster.keep-way-back=on");
         await node.Process.PutJobAsync("extract", new { schedule = "0 4 29 2 *", timezone = "Europe/Berlin", work = new { kind = "noop" } });

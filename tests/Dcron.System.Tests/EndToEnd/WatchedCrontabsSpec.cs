@@ -17,7 +17,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
     private TestNode Scheduler => nodes[0];
 
     [Fact]
-    public async Task Lines_run_without_a_cluster_and_follow_their_files_and_the_scheduler_with_one()
+    public async Task Watched_lines_run_offline_and_track_file_and_scheduler_changes_once_connected()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "crontabs are not watched on Windows");
         var ports = FreePorts.Next(4);

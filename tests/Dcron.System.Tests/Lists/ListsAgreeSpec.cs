@@ -20,7 +20,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
     public ValueTask DisposeAsync() => node.DisposeAsync();
 
     [Fact]
-    public Task Lists_agree_with_what_is_asked_by_name() => RunAsync(seed: 1, steps: 60);
+    public Task Lists_match_the_jobs_fetched_by_name() => RunAsync(seed: 1, steps: 60);
 
     /// <summary>Tries new seeds for <c>CsCheck_Time</c> seconds. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]

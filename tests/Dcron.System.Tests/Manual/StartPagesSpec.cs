@@ -44,7 +44,7 @@ public sealed class StartPagesSpec
         "dcron.dll");
 
     [Fact]
-    public void Every_block_of_every_page_is_run_or_marked()
+    public void Every_code_block_is_run_or_marked_as_untestable()
     {
         string[] tutorials = [FirstJob, FirstCluster, FromCron, FromDkron];
         string[] pages = [.. tutorials, Installation, "docs/start/concepts.md"];
@@ -61,7 +61,7 @@ public sealed class StartPagesSpec
     public void A_block_that_would_not_be_run_is_rejected(string text) => Assert.NotNull(Record.Exception(() => StepsOf(new Page("page.md", text))));
 
     [Fact]
-    public void Output_may_differ_in_times_and_standbys_but_not_in_words()
+    public void Output_comparison_ignores_times_and_standby_names_but_not_words()
     {
         var step = new Step("page.md", "dcron cluster status", ["scheduler  n2, term 2 since 2026-12-26T12:00:21.146Z"]);
 

@@ -19,7 +19,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Jobs_with_every_field_at_its_limit_survive_a_restart_and_are_run_listed_and_restored_on_other_nodes()
+    public async Task Maximum_size_jobs_survive_a_restart_and_are_run_listed_and_restored_remotely()
     {
         var scheduler = Start("scheduler", "single.conf", "akka.cluster.roles=scheduler,api");
         await UntilLoggedAsync(scheduler, "dcron is ready");

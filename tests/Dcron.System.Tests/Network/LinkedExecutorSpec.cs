@@ -17,7 +17,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private TestNode Asked => nodes[1];
 
     [Fact]
-    public async Task Linked_executors_keep_the_promises_through_a_takeover_a_sleep_a_crash_and_what_operators_do()
+    public async Task Linked_executors_keep_the_guarantees_through_failover_suspend_crash_and_operator_commands()
     {
         string[] scheduler =
         [

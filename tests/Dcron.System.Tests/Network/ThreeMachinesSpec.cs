@@ -23,7 +23,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
     private DateTimeOffset Now => TimeProvider.System.GetUtcNow() + ahead;
 
     [Fact]
-    public async Task Lose_and_double_nothing_when_the_schedulers_machine_dies_and_start_cold_after_their_certificates_have_expired()
+    public async Task Survives_losing_the_schedulers_machine_and_a_cold_start_with_expired_certificates()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         Machine[] all = [await network.AddAsync("one"), await network.AddAsync("two"), await network.AddAsync("three")];

@@ -67,7 +67,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task One_branch_is_marked_from_its_execution_and_the_other_from_the_report()
+    public async Task Marks_failed_branches_as_succeeded_from_the_execution_page_and_the_report()
     {
         var due = (await BreakAsync("fx", times: 1))[0];
         await using var page = await ui.OpenAsync($"executions/fx-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
@@ -103,7 +103,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Several_due_times_run_through_the_workflow_in_order_after_the_page_is_closed()
+    public async Task Queued_reruns_continue_in_order_after_the_page_is_closed()
     {
         var dueTimes = await BreakAsync("stock", times: 3);
         await using (var page = await ui.OpenAsync("runs?job=stock-load"))
@@ -159,7 +159,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Long_wide_and_skipping_graphs_are_bounded_and_fit_the_page()
+    public async Task Long_wide_and_level_skipping_workflow_graphs_fit_the_page()
     {
         team = "shape";
         await PutAsync("shape-0", "exit 1", schedule: "@manually");
@@ -179,7 +179,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_grid_pages_back_and_explains_a_skip_that_has_no_execution()
+    public async Task The_run_grid_shows_older_runs_and_explains_a_skip_without_an_execution()
     {
         created.Add("homeless");
         var target = new { tags = new { gpu = "none" }, wait = "0s" };

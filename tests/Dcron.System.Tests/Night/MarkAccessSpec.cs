@@ -11,7 +11,7 @@ public sealed class MarkAccessSpec(AskingCluster cluster)
     private const string Body = """{"reason": "loaded manually"}""";
 
     [Fact]
-    public async Task Only_an_operator_of_the_job_marks_it_and_every_view_says_who_and_why()
+    public async Task Marking_requires_the_jobs_operator_and_every_view_shows_author_and_reason()
     {
         const string Report = "GET /api/night?when=1h&label=team%3Dmarks";
         await PutAsync("mark-read", "false", "@manually");
@@ -53,7 +53,7 @@ public sealed class MarkAccessSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_manual_run_is_refused_while_it_runs_and_is_marked_through_its_failed_rerun()
+    public async Task A_manual_run_cannot_be_marked_while_running_but_can_through_its_rerun()
     {
         var hold = Path.Combine(cluster.Data, "mark-hold");
         await File.WriteAllTextAsync(hold, "");
@@ -76,7 +76,7 @@ public sealed class MarkAccessSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task A_failed_backfill_continues_its_own_chain()
+    public async Task Marking_a_failed_backfill_run_starts_its_dependent_jobs()
     {
         await PutAsync("mark-yearly", "false", "0 0 1 1 *", team: "yearly");
         await PutAsync("mark-summary", "true", after: "mark-yearly", team: "yearly");

@@ -18,7 +18,7 @@ public sealed class NightAccessSpec(AskingCluster cluster)
     private const string Report = "GET /api/night?when=1h&label=team%3Dpayroll";
 
     [Fact]
-    public async Task The_author_is_named_values_stay_hidden_and_only_an_operator_of_the_job_mends_it()
+    public async Task The_report_names_the_editor_hides_values_and_limits_reruns_to_the_team()
     {
         var ada = await cluster.TokenAsync("night-ada", Role.Editor, "payroll");
         await RunAsync(cluster.Admin, "true", "old-key", "1 scheduled, 1 succeeded");
@@ -49,7 +49,7 @@ public sealed class NightAccessSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public async Task Queued_reruns_outlive_the_request_and_end_with_the_callers_token()
+    public async Task Queued_reruns_outlive_the_request_but_are_cancelled_if_the_token_is_revoked()
     {
         const string Ledgers = "GET /api/night?when=1h&label=team%3Dledgers";
         var hold = Path.Combine(cluster.Data, "hold-");
