@@ -69,8 +69,12 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    private static bool CatchesHangUp(TestNode node) =>
-        Convert.ToInt32(File.ReadLines($"/proc/{node.Id}/status").Single(line => line.StartsWith("SigCgt", StringComparison.Ordinal))[^1..], 16) % 2 == 1;
+    private static bool CatchesHangUp(TestNode node)
+    {
+        // SigCgt is a hexadecimal mask of caught signals, and its lowest bit is SIGHUP.
+        var caughtSignals = File.ReadLines($"/proc/{node.Id}/status").Single(line => line.StartsWith("SigCgt", StringComparison.Ordinal));
+        return Convert.ToInt32(caughtSignals[^1..], 16) % 2 == 1;
+    }
 
     private string FileOf(string node) => Path.Combine(folder, $"{node}.conf");
 
