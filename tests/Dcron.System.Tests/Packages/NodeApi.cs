@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>A node on loopback. What it refuses is thrown, with its answer, as an <see cref="HttpRequestException"/>.</summary>
+/// <summary>An API client for a node on loopback. An error response throws <see cref="HttpRequestException"/> with the response body.</summary>
 internal sealed record NodeApi(int Port)
 {
     private static readonly HttpClient Plain = new(new SocketsHttpHandler { UseProxy = false });
@@ -13,7 +13,7 @@ internal sealed record NodeApi(int Port)
 
     private HttpClient Http { get; init; } = Plain;
 
-    /// <summary>The same node over HTTPS, trusting only the authorities in that PEM file.</summary>
+    /// <summary>Returns an HTTPS client for the same node that trusts only the CAs in the given PEM file.</summary>
     public NodeApi Secured(string authorities, string token)
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };

@@ -2,12 +2,12 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>What the packing program makes. It runs once for all tests, unless DCRON_PACKED names a folder that it has filled, such as artifacts.</summary>
+/// <summary>The output of Dcron.Pack, which runs once for all tests. Set DCRON_PACKED to reuse existing output, such as <c>artifacts</c>.</summary>
 internal static class Packed
 {
     private static readonly Lazy<Task<string>> Folder = new(PackAsync);
 
-    /// <summary>The folder that the archives of a platform hold: both programs and their runtime.</summary>
+    /// <summary>The directory that a platform's archives are made from: both programs and their runtime.</summary>
     public static async Task<string> LayoutAsync(string platform) => Path.Combine(await Folder.Value, "layouts", platform);
 
     public static async Task<string> PackagesAsync() => Path.Combine(await Folder.Value, "packages");

@@ -2,7 +2,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>A machine without .NET, made of namespaces by sandbox.sh.</summary>
+/// <summary>An isolated machine without .NET, which sandbox.sh builds from Linux namespaces.</summary>
 internal sealed class Sandbox : IAsyncDisposable
 {
     private const string Started = "process 1 is ";
@@ -11,8 +11,8 @@ internal sealed class Sandbox : IAsyncDisposable
     private readonly string[] within;
     private string? first;
 
-    /// <param name="fill">A shell command that puts the machine's files into the working folder.</param>
-    /// <param name="environment">Arguments of env, for all that runs there.</param>
+    /// <param name="fill">A shell command that puts the machine's files into the working directory.</param>
+    /// <param name="environment">Arguments of <c>env</c> for every program in the sandbox.</param>
     public Sandbox(string fill, string[] environment, params string[] program)
     {
         // These settings make short-lived programs cheaper: see tune_runtime in build.sh.
@@ -20,13 +20,13 @@ internal sealed class Sandbox : IAsyncDisposable
         First = new Command("bash", [Repository.PathOf("tests/Dcron.System.Tests/Packages/sandbox.sh"), scratch.Folder, fill, .. within, .. program]).Start();
     }
 
-    /// <summary>What process 1 writes, and how it ends.</summary>
+    /// <summary>The sandbox's process 1, with its output and exit code.</summary>
     public RunningCommand First { get; }
 
     public static void SkipUnlessPossible() => Assert.SkipUnless(
         Environment.IsPrivilegedProcess && File.Exists("/usr/bin/apt-get"), "Packages are installed in namespaces, which takes root on Debian or Ubuntu.");
 
-    /// <summary>Runs lines of a shell there, and fails the test if one of them fails.</summary>
+    /// <summary>Runs shell lines in the sandbox, and fails the test if one of them fails.</summary>
     /// <returns>Output and errors as a terminal would show them.</returns>
     public Task<string> DoAsync(string lines) => RunAsync(lines, succeeds: true);
 
@@ -55,7 +55,7 @@ internal sealed class Sandbox : IAsyncDisposable
         return ended.Said.Trim();
     }
 
-    // The name is asked for so that nothing meant for the sandbox can ever run on the machine of the tests.
+    // The host name check ensures that a script meant for the sandbox never runs on the test machine.
     private async Task<Command> ShellAsync(string lines) => new("nsenter",
     [
         "--target", await FirstIdAsync(), "--mount", "--pid", "--net", "--uts", "--ipc", "/usr/sbin/chroot", .. within[1..],

@@ -1,7 +1,7 @@
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>An empty folder outside the repository, which goes with the test.</summary>
-/// <param name="inMemory">Where that can be had. Writing much to the disk holds up the etcd of other tests.</param>
+/// <summary>An empty temporary directory outside the repository, deleted on disposal.</summary>
+/// <param name="inMemory">Uses /dev/shm if possible, because heavy disk writes stall the etcd of other tests.</param>
 internal sealed class Scratch(bool inMemory = false) : IDisposable
 {
     private const string Memory = "/dev/shm";
@@ -24,7 +24,7 @@ internal sealed class Scratch(bool inMemory = false) : IDisposable
         }
         catch (IOException)
         {
-            // A process that was just killed may still write there. That says nothing about the product.
+            // A process that was just killed may still write there. That is not a product failure.
         }
     }
 }

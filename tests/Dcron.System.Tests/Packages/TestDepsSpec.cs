@@ -3,7 +3,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>The script runs with a PATH of stubs that only record their calls, so it can install and change nothing.</summary>
+/// <summary>Runs test-deps.sh with a PATH of stubs that only record their calls, so it cannot install or change anything.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class TestDepsSpec : IDisposable
 {

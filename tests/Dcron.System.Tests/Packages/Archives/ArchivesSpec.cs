@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Packages.Archives;
 
 public sealed class ArchivesSpec
 {
-    // What the head of a program has, in hex: the kind of file and processor, or the loader.
+    // Hex patterns that identify a platform in an executable's header: the file format and processor, or the loader.
     private static readonly Dictionary<string, string> Marks = new()
     {
         ["linux-x64"] = Convert.ToHexString("ld-linux-x86-64"u8),

@@ -2,7 +2,7 @@ namespace Dcron.SystemTests.Packages.Debian;
 
 public sealed partial class DebSpec
 {
-    // The swap with the real cron, under systemd, is in tests/cron/package.sh.
+    // tests/cron/package.sh tests replacing the real cron under systemd.
     [Fact]
     public async Task Dcron_cron_runs_the_crontab_of_a_user_and_releases_the_lock_of_cron_when_removed()
     {

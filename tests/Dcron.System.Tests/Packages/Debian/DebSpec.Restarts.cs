@@ -1,6 +1,6 @@
 namespace Dcron.SystemTests.Packages.Debian;
 
-/// <summary>What a restart, a reload and an upgrade do to the node and its running jobs.</summary>
+/// <summary>Tests the effect of a restart, a reload and an upgrade on the node and its running jobs.</summary>
 public sealed partial class DebSpec
 {
     private const string Versions = "ls -d /usr/lib/dcron/version.* | wc -l";
@@ -16,7 +16,7 @@ public sealed partial class DebSpec
         await TicksAsync(machine);
     }
 
-    // As unattended-upgrades does from cron.daily.
+    // Like unattended-upgrades, which runs from cron.daily.
     private static async Task UpgradesFromItsOwnJobAsync(Sandbox machine)
     {
         var node = await machine.DoAsync(NodeId);
@@ -65,7 +65,7 @@ public sealed partial class DebSpec
         Assert.Equal("1", await machine.DoAsync(Versions));
     }
 
-    /// <summary>The running node is an older release, which SIGUSR2 and SIGHUP would kill. Its unit gets the signal handling of the package's.</summary>
+    /// <summary>The running node is an older release, which SIGUSR2 and SIGHUP would kill. Its unit is given the signal handling of the packaged unit.</summary>
     private static async Task UnitSparesOlderReleasesAsync(Sandbox machine, string restart)
     {
         var node = await machine.DoAsync($"""

@@ -2,7 +2,7 @@ using Dcron.SystemTests.Packages.Upgrades;
 
 namespace Dcron.SystemTests.Packages.Debian;
 
-/// <summary>Each test is the life of one machine, since an installation is too dear to repeat for every assertion.</summary>
+/// <summary>Each test covers the whole lifecycle of one machine, because an installation is too slow to repeat per assertion.</summary>
 public sealed partial class DebSpec
 {
     private const string NextLine = "dcron crontab import /etc/crontab";
@@ -75,7 +75,7 @@ public sealed partial class DebSpec
         await machine.DoAsync(NextLine);
         await TicksAsync(machine);
 
-        // As unattended-upgrades does from cron.daily.
+        // Like unattended-upgrades, which runs from cron.daily.
         Assert.Matches("This upgrade runs as a Dcron job", await machine.DoAsync("dcron job run apt --follow"));
         await ReloadsAsync(machine, "cat /run/dcrond.pid");
         await JobAndDaemonOutliveAsync(machine, "service dcrond restart", "cat /run/dcrond.pid");
@@ -156,7 +156,7 @@ public sealed partial class DebSpec
         Assert.Matches(@"architecture \(s390x\) does not match", await machine.FailAsync("dpkg -i /media/foreign.deb"));
         Assert.Matches("Dcron was not upgraded", await machine.FailAsync("head -c 20M /media/dcron.deb >/media/cut.deb; dpkg -i /media/cut.deb"));
 
-        // Files are counted and not bytes, so that the node's own writing does not depend on the moment.
+        // Limit inodes rather than bytes, so that the node's own writes do not fail depending on timing.
         Assert.Matches("(?s)No space left.*Dcron was not upgraded", await machine.FailAsync("""
             mount -o remount,nr_inodes=$(($(df --output=iused / | tail -n 1) + 100)) /
             trap 'mount -o remount,nr_inodes=1m /' EXIT
@@ -196,7 +196,7 @@ public sealed partial class DebSpec
         Assert.Matches("(?s)8080 is in use.*its node is not ready", await machine.DoAsync("dpkg-reconfigure dcron; systemctl stop dcrond"));
     }
 
-    /// <summary>Waits for one more run of the job that is due each second, as the account dcron.</summary>
+    /// <summary>Waits for one more run of the per-second job, which runs as the user dcron.</summary>
     private static async Task TicksAsync(Sandbox machine)
     {
         const string count = "cat /tmp/ticks 2>/dev/null | grep '. dcron$' | wc -l";

@@ -10,10 +10,10 @@ internal static class DebianMachine
     private static readonly Lazy<Task> Bootstrapped = new(() =>
         new Command("bash", "tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh") { Patience = TimeSpan.FromMinutes(15) }.OutputAsync());
 
-    /// <param name="more">A shell command that adds files, in the machine's root folder.</param>
+    /// <param name="more">A shell command that adds files. It runs in the machine's root directory.</param>
     public static async Task<Sandbox> WithSystemdAsync(string more = "")
     {
-        // It has no hardware to set up.
+        // Remove the boot units, because the sandbox has no hardware to set up.
         var machine = await StartAsync($"""
             rm -r usr/lib/systemd/system/sysinit.target.wants etc/systemd/system/*.wants
             echo DefaultEnvironment=DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 >>etc/systemd/system.conf

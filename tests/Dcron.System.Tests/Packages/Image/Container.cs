@@ -4,7 +4,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Image;
 
-/// <summary>A container of the image under runc: a read-only root, a volume, /app, no capabilities, and no network but its loopback.</summary>
+/// <summary>Runs the image under runc, with a read-only root, a volume, /app, no capabilities and only a loopback network.</summary>
 internal sealed class Container : IAsyncDisposable
 {
     private const UnixFileMode ForAll = (UnixFileMode)0b111_111_111;
@@ -14,8 +14,8 @@ internal sealed class Container : IAsyncDisposable
     private readonly JsonNode spec;
     private RunningCommand? running;
 
-    /// <param name="bundle">As umoci has unpacked it, with the runtime configuration that it derives from the image's.</param>
-    /// <param name="user">Null: the image's own.</param>
+    /// <param name="bundle">The bundle that umoci unpacked, including the runtime configuration that it derives from the image.</param>
+    /// <param name="user">The uid to run as. Null uses the image's user.</param>
     public Container(string bundle, int? user = null)
     {
         spec = JsonNode.Parse(File.ReadAllText(Path.Combine(bundle, "config.json")))!;
@@ -47,7 +47,7 @@ internal sealed class Container : IAsyncDisposable
 
     private string[] Entrypoint { get; }
 
-    /// <summary>Runs the image with these arguments. The volume stays for the next run.</summary>
+    /// <summary>Runs the image with these arguments. The volume persists across runs.</summary>
     public async Task<RunningCommand> StartAsync(params string[] arguments)
     {
         if (running is not null) await running.DisposeAsync();

@@ -3,7 +3,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Image;
 
-/// <summary>umoci unpacks the image and checks its digests, and runc runs it.</summary>
+/// <summary>Unpacks the image with umoci, which verifies its digests, and runs it with runc.</summary>
 public sealed class ImageSpec
 {
     [Fact]

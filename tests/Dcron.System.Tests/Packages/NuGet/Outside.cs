@@ -4,7 +4,7 @@ namespace Dcron.SystemTests.Packages.NuGet;
 
 internal static class Outside
 {
-    /// <summary>dotnet in a folder of a user's. It has a cache of its own, so that no package of an earlier run is taken for this one's.</summary>
+    /// <summary>Runs dotnet in a project outside the repository, with its own NuGet cache, so that no package from an earlier run is reused.</summary>
     public static Task<string> DotnetAsync(Scratch scratch, params string[] arguments) => new Command("dotnet", arguments)
     {
         Folder = Directory.CreateDirectory(scratch.PathOf("project")).FullName,

@@ -35,7 +35,7 @@ public sealed partial class PluginSpec
         Assert.All((string[])["description", "authors", "tags"], name => Assert.NotEqual("", fields[name].Single()));
     }
 
-    /// <summary>The project is one for .NET 8, whose library no other test runs; its runtime is the one that is here.</summary>
+    /// <summary>Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed runtime.</summary>
     [Fact]
     public async Task Is_added_to_an_empty_project_and_does_what_its_manual_says()
     {
@@ -72,7 +72,7 @@ public sealed partial class PluginSpec
         "etcd", "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", NextUrl(),
         "--bcrypt-cost", "4").Start();
 
-    // What the plugin depends on is taken from the machine's cache where that has it.
+    // The plugin's dependencies come from the machine's NuGet cache where possible.
     private static string ProjectWith(string package) => $"""
         <Project Sdk="Microsoft.NET.Sdk.Worker">
           <PropertyGroup>

@@ -4,11 +4,11 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>One cluster moves from SQLite to etcd and on to PostgreSQL, by the command line.</summary>
+/// <summary>Moves one cluster from SQLite to etcd and then to PostgreSQL, with the backup commands.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class BackupSpec : IDisposable
 {
-    // More than a page in each partition.
+    // Enough jobs for more than one backup page per partition.
     private const int Idle = 1200;
 
     private static readonly string[] Kept = ["/api/jobs:export?full=true", "/api/jobs/broken/revisions", "/api/jobs:deleted"];
@@ -32,7 +32,7 @@ public sealed class BackupSpec : IDisposable
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(backup));
         Assert.Contains("already exists", (await first.DcronAsync("backup", "create", backup)).Errors);
         Assert.Contains("The cluster is not empty: it has the job 'broken'", (await first.DcronAsync("backup", "restore", backup)).Errors);
-        // It runs on for due times of which the backup does not know.
+        // The cluster runs more due times, which the backup does not contain.
         await ticks.RunsAsync("follower", first);
         await first.StopAsync();
 
@@ -57,7 +57,7 @@ public sealed class BackupSpec : IDisposable
         Assert.Contains("1 drained node", await third.DoAsync("backup", "restore", backup, "--catch-up"));
         await third.StopAsync();
 
-        // From the journal, and with the token that the first cluster made.
+        // Restart to recover from the journal, and authenticate with the first cluster's token.
         await StartAsync(third, today, "dcron.auth.mode=required");
         third.Token = token;
         Assert.Contains("1203 jobs, 1 deleted job, 1 calendar, 2 pauses, 1 drained node, 1 token", await third.DoAsync("backup", "create", backup, "--force"));
@@ -76,7 +76,7 @@ public sealed class BackupSpec : IDisposable
         ticks.Dispose();
     }
 
-    // Alerts are watched only where there is a channel; this one is the node itself, which refuses them.
+    // Alerts are only evaluated if a channel exists. This channel points at the node itself, which rejects them.
     private static async Task StartAsync(Machine machine, string release, params string[] settings)
     {
         await machine.StartAsync(release, [$"dcron.alerts.webhook.url={machine.Api.Url}/api/none", "dcron.audit.mode=on", .. settings]);
@@ -91,7 +91,7 @@ public sealed class BackupSpec : IDisposable
         (await on.Api.GetAsync("/api/pauses"))["items"]!.AsArray().Single()!["reason"]!.ToString(),
     ];
 
-    // What a restore leaves that ends after its first writes.
+    // Creates the state that a restore leaves if it is interrupted after its first writes.
     private static async Task InterruptAsync(Machine on, string backup)
     {
         var head = JsonNode.Parse(File.ReadAllText(backup))!;

@@ -2,14 +2,14 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>The place of one node: its name, ports and data stay, whichever release runs there.</summary>
-/// <param name="store">Null: the node is set up by <see cref="SetUpAsync"/>.</param>
+/// <summary>Hosts one node, whose name, ports and data stay the same across releases.</summary>
+/// <param name="store">Null if <see cref="SetUpAsync"/> sets the node up.</param>
 internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 {
-    /// <summary>What doctor says once every node runs this release.</summary>
+    /// <summary>The output of doctor once every node runs this release.</summary>
     public static readonly string AllUpgraded = $"{typeof(Machine).Assembly.GetName().Version!.ToString(fieldCount: 3)} on all nodes";
 
-    // Nothing here is about speed: no node is taken for dead, and no due time given up, on a machine that is merely busy.
+    // Long timeouts, so that a busy machine causes no downed node and no skipped due time.
     private static readonly string[] Patient =
     [
         TestNode.ToleratesPauses, "akka.coordinated-shutdown.default-phase-timeout=30s",
@@ -17,7 +17,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
         "dcron.scheduler.doubt-grace=5m", "dcron.client.timeout=60s", "dcron.executor.warrant=10s",
     ];
 
-    // These processes live too briefly to gain from being compiled twice.
+    // These processes are too short-lived to benefit from tiered recompilation.
     private static readonly Dictionary<string, string?> Thrifty = new()
     {
         ["DOTNET_TieredPGO"] = "0", ["DOTNET_TC_CallCountThreshold"] = "ffff", ["DOTNET_gcServer"] = "0", ["DOTNET_gcConcurrent"] = "0",
@@ -37,10 +37,10 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public string Seed => $"akka.tcp://dcron@127.0.0.1:{port}";
 
-    /// <summary>What the command line shows to it.</summary>
+    /// <summary>The API token that the CLI uses.</summary>
     public string? Token { get; set; }
 
-    /// <summary>The folder of the release that was started last.</summary>
+    /// <summary>The directory of the most recently started release.</summary>
     public string? Release { get; private set; }
 
     public string Log => string.Concat(nodes.Select(node => node.Log));
@@ -87,7 +87,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
         return await new Command(Path.Combine(await TodayAsync(), "dcron"), [.. arguments, "--timeout", "2m"]) { Variables = variables }.RunAsync();
     }
 
-    /// <summary>What the command line prints. It has to succeed.</summary>
+    /// <summary>Runs <c>dcron</c>, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> DoAsync(params string[] arguments)
     {
         var ended = await DcronAsync(arguments);
@@ -98,7 +98,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     public Task DoctorSaysAsync(params string[] all) =>
         Until.SeenAsync($"doctor to say {string.Join(" and ", all)}", () => DcronAsync("doctor"), doctor => all.All(doctor.Said.Contains));
 
-    /// <summary>For what may be repeated, as it has to be where it meets a takeover.</summary>
+    /// <summary>Retries until the request succeeds, for example after a failover. The request must be safe to repeat.</summary>
     public Task<string> SendAsync(HttpMethod method, string path, string? json = null) =>
         Until.SeenAsync($"{name} to answer {method} {path}", () => Api.SendAsync(method, path, json), _ => true);
 
@@ -109,7 +109,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
         scratch.Dispose();
     }
 
-    // Init writes a context for the command line, which must not reach the home folder.
+    // Init writes a CLI context, which must not end up in the real home directory.
     private Command Dcrond(string release, string[] arguments, string[] settings) =>
         new(Path.Combine(release, "dcrond"), [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })])
         {

@@ -5,7 +5,7 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 /// <summary>The node of an earlier release, built from the repository's history and kept in the <see cref="TestCache"/>.</summary>
 internal sealed class OldRelease
 {
-    // Nothing that only checks or documents the code: a newer SDK's warning or a new advisory must not break a released commit.
+    // Disables analysis and documentation, so that a newer SDK's warning or a new advisory cannot break the build of a released commit.
     private static readonly string[] CheapBuild =
     [
         "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false",
@@ -26,7 +26,7 @@ internal sealed class OldRelease
 
     private string Commit { get; }
 
-    /// <summary>Holds dcrond, which needs the machine's runtime. Skips the test where it cannot be had.</summary>
+    /// <summary>Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the commit.</summary>
     public async Task<string> FolderAsync()
     {
         var folder = await built.Value;

@@ -6,13 +6,13 @@ public sealed class RollingUpgradeOnEtcdSpec() : RollingUpgrade(Store.Etcd, with
 [Trait("tier", "release")]
 public sealed class RollingUpgradeOnPostgreSqlSpec() : RollingUpgrade(Store.PostgreSql, withExecutor: false);
 
-/// <summary>A running cluster of the first release, with jobs due every second. One story, since each start of a node costs seconds.</summary>
+/// <summary>Upgrades a running cluster of the first release, with jobs due every second. It is one test, because each node start takes seconds.</summary>
 public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLifetime
 {
-    // So that today's nodes would pack the history as soon as they may.
+    // Makes current nodes compress the history as soon as the storage format allows it.
     private const string Packs = "dcron.history.pack-above=0";
 
-    // A web server is much of what a start costs.
+    // The web server accounts for much of the startup time.
     private const string NoApi = "akka.cluster.roles=scheduler,executor";
 
     private readonly Ticks ticks = new();
@@ -37,7 +37,7 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await Task.WhenAll(ticks.RunsAsync(null, b), ticks.RunsAsync(null, c));
         var from = Ticks.Now + 1;
 
-        // An executor of today finds nobody who takes its link, and works as a member.
+        // No old scheduler accepts links, so the current executor falls back to joining as a member.
         if (withExecutor)
         {
             await StartAsync(worker, today, "akka.cluster.roles=executor");
@@ -53,14 +53,14 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await WriteMuchAsync(a, scheduler: c);
         await a.DoctorSaysAsync(Machine.AllUpgraded, "Storage format 1", "format 2 is held back by c");
 
-        // Without c nothing but the old members keeps b from writing what they could not read.
+        // Once c is rolled back, only the old members' presence stops b from writing a format that they cannot read.
         await ReplaceAsync(a, old);
         await ReplaceAsync(c, old, NoApi);
         await WriteMuchAsync(a, scheduler: b);
         await ReplaceAsync(b, old, NoApi);
         await WriteMuchAsync(a, scheduler: a);
 
-        // The list that nobody has kept meanwhile must not make it begin a second cluster.
+        // The old release did not maintain the membership table. The stale table must not make c form a second cluster.
         await ReplaceAsync(c, today);
         await ticks.StopAsync(b, a, c);
         await ticks.StopAsync(a, a, c);
@@ -87,7 +87,7 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         $"{machine.Name} to see {schedulers} scheduler nodes, all up", () => machine.Api.GetAsync("/api/nodes"),
         seen => seen["items"]!.AsArray().Select(node => (string?)node!["status"]).SequenceEqual(Enumerable.Repeat("up", schedulers + (withExecutor ? 1 : 0))));
 
-    // To pause 500 jobs is a journal entry in each partition that is large enough to be compressed.
+    // Pausing 500 jobs writes a journal entry in each partition that is large enough to be compressed.
     private static async Task WriteMuchAsync(Machine asked, Machine scheduler)
     {
         await asked.Api.ReadyAsync();
@@ -104,7 +104,7 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await a.SendAsync(HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
     }
 
-    // Little is armed ahead, so that each scheduler has to plan; snapshots are frequent, so that each release reads the other's.
+    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots make each release read the other's.
     private Task StartAsync(Machine machine, string release, params string[] settings) => machine.StartAsync(
         release,
         [

@@ -14,7 +14,7 @@ public sealed class SecondReleaseUpgradeSpec : IAsyncDisposable
         await cluster.FormAsync(old);
         var from = Ticks.Now + 1;
 
-        // In this order, each release schedules for API nodes and executors of the other.
+        // In this order, each release's scheduler serves API nodes and executors of the other release.
         await ReplaceAsync(worker, today);
         await ReplaceAsync(c, today, "dcron.cluster.keep-way-back=on");
         await cluster.AssertWorksAsync(scheduler: a, a, c);

@@ -3,8 +3,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>An empty store on loopback, and how a node is pointed at it.</summary>
-/// <param name="Settings">As for <c>--set</c>.</param>
+/// <summary>An empty store on loopback, and the configuration that points a node to it.</summary>
+/// <param name="Settings">Settings in <c>--set</c> syntax.</param>
 internal sealed record Store(string Config, string[] Settings, IAsyncDisposable? Server) : IAsyncDisposable
 {
     public const string Sqlite = "single.conf", Etcd = "etcd.conf", PostgreSql = "postgresql.conf";

@@ -3,14 +3,14 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>Jobs that each append a line to one file when they run: the evidence, whatever the cluster says of itself.</summary>
+/// <summary>Jobs that append a line to one file on each run, as evidence that is independent of the cluster's own records.</summary>
 internal sealed class Ticks : IDisposable
 {
     public const string EachSecond = """{"schedule": "* * * * * *"}""";
 
     public static readonly string[] Jobs = ["anywhere", "in-turn", "follower"];
 
-    /// <summary>The lines of <see cref="WriteCrontab"/>.</summary>
+    /// <summary>The names of the lines that <see cref="WriteCrontab"/> writes.</summary>
     public const string PlainLine = "plain", OnceLine = "once";
 
     private readonly Scratch scratch = new();
@@ -21,7 +21,7 @@ internal sealed class Ticks : IDisposable
 
     public static IEnumerable<long> Seconds(long from, long through) => Enumerable.Range(0, (int)Math.Max(0, through - from + 1)).Select(i => from + i);
 
-    /// <summary>Puts <see cref="Jobs"/>, which all run each second.</summary>
+    /// <summary>Creates <see cref="Jobs"/>, which all run every second.</summary>
     public async Task PutJobsAsync(Machine on)
     {
         await on.Api.ReadyAsync();
@@ -53,8 +53,8 @@ internal sealed class Ticks : IDisposable
         return crontab;
     }
 
-    /// <summary>The due times for which it ran, in Unix seconds and in order.</summary>
-    /// <param name="job">Null: any.</param>
+    /// <summary>The due times that ran, in Unix seconds and sorted.</summary>
+    /// <param name="job">Null matches every job.</param>
     public List<long> Of(string? job, Machine? on = null) => !File.Exists(Path) ? [] :
     [
         .. File.ReadAllText(Path).Split('\n').SkipLast(1).Select(line => line.Split(' '))
@@ -69,18 +69,15 @@ internal sealed class Ticks : IDisposable
         return Until.TrueAsync($"{job ?? "a job"} to run on {on.Name}", () => Task.FromResult(Of(job, on).Exists(due => due > now)));
     }
 
-    /// <summary>
-    /// Stops a node, and drains it first where an old release could lose its armed attempts. Such a node does not report its stop time, and
-    /// such a scheduler ignores the report: attempts that a slow journal has not revoked by then are recorded as lost.
-    /// </summary>
-    /// <param name="schedulers">All scheduler nodes. The first one is asked.</param>
+    /// <summary>Stops a node, and drains it first if an old release could lose its armed attempts. An old node does not report its stop time, and an old scheduler ignores that report, so attempts that a slow journal has not yet revoked would be recorded as lost.</summary>
+    /// <param name="schedulers">All scheduler nodes. Requests go to the first.</param>
     public async Task StopAsync(Machine machine, params Machine[] schedulers)
     {
         var (today, asked, drain) = (await Machine.TodayAsync(), schedulers[0], $"/api/nodes/{machine.Name}/drain");
         if (machine.Release != today || !schedulers.Any(other => other != machine && other.Release == today))
         {
             await asked.SendAsync(HttpMethod.Post, drain, "{}");
-            // Changes nothing, but a job's partition answers only after it has recorded the drain's revocations.
+            // This changes nothing, but a job's partition responds only after it has recorded the drain's revocations.
             await PutJobsAsync(asked);
             await Until.SeenAsync(
                 $"{machine.Name} to be empty", () => asked.Api.SendAsync(HttpMethod.Post, drain, "{}"), left => (bool)JsonNode.Parse(left)!["empty"]!);
@@ -89,15 +86,15 @@ internal sealed class Ticks : IDisposable
         await machine.StopAsync();
     }
 
-    /// <summary>Lets a node that was stopped by <see cref="StopAsync"/> work again, and waits until it does.</summary>
+    /// <summary>Undrains a node that <see cref="StopAsync"/> stopped, and waits until it runs a job.</summary>
     public async Task ResumeAsync(Machine machine, Machine asked)
     {
         await asked.SendAsync(HttpMethod.Post, $"/api/nodes/{machine.Name}/undrain");
         await RunsAsync(null, machine);
     }
 
-    /// <summary>Waits until it has run for every second of that time, and for none twice.</summary>
-    /// <param name="on">Null: on any node.</param>
+    /// <summary>Waits until the job has run for every second of the period, and asserts that none ran twice.</summary>
+    /// <param name="on">Null matches every node.</param>
     /// <param name="optional">Due times that the job may skip.</param>
     public async Task AssertWholeAsync(string job, long from, long through, Machine? on = null, IEnumerable<long>? optional = null)
     {

@@ -5,7 +5,7 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 /// <summary>A cluster as <c>init</c> and <c>join</c> set it up: TLS, tokens, etcd and a linked executor. It runs the jobs of <see cref="Ticks"/>.</summary>
 internal sealed class TlsCluster : IAsyncDisposable
 {
-    // Little is armed ahead, so that each scheduler has to plan. Snapshots and packs are frequent, so that each release reads the other's.
+    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots and history compression make each release read the other's data.
     private static readonly string[] Settings =
         ["dcron.scheduler.arm-ahead=3s", "dcron.scheduler.snapshot-after-events=100", "dcron.history.pack-above=0"];
 
@@ -13,7 +13,7 @@ internal sealed class TlsCluster : IAsyncDisposable
     private readonly Store? etcd;
     private int manualRuns;
 
-    /// <param name="etcd">An external etcd, which saves one scheduler node. Null: the nodes run their own, and need three voters for a quorum.</param>
+    /// <param name="etcd">An external etcd, which saves one scheduler node. If null, the nodes run managed etcd and need three voters for a quorum.</param>
     public TlsCluster(Store? etcd)
     {
         this.etcd = etcd;
@@ -32,7 +32,7 @@ internal sealed class TlsCluster : IAsyncDisposable
 
     private Machine First => Schedulers[0];
 
-    /// <param name="settings">For every node.</param>
+    /// <param name="settings">Additional settings for every node.</param>
     public async Task FormAsync(string release, params string[] settings)
     {
         string[] ofSchedulers = [.. Settings, .. settings, .. etcd?.Settings ?? []];
@@ -55,7 +55,7 @@ internal sealed class TlsCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The next node may stop only when all nodes are up, and the store has all its voters again.</summary>
+    /// <summary>Waits until all nodes are up and the store has all its voters. Only then may the next node stop.</summary>
     public async Task UntilHealthyAsync()
     {
         await Until.SeenAsync(
@@ -68,7 +68,7 @@ internal sealed class TlsCluster : IAsyncDisposable
             ready => ready.Contains("can tolerate 1 failure", StringComparison.Ordinal) || ready.Contains("survives the loss of 1", StringComparison.Ordinal));
     }
 
-    /// <summary>Through each of these nodes: an edit, a failing run on the linked executor, and what was stored at every earlier step.</summary>
+    /// <summary>Through each given node, saves a job, runs it to a failure on the linked executor, and reads the results of all earlier steps.</summary>
     public async Task AssertWorksAsync(Machine scheduler, params Machine[] asked)
     {
         foreach (var machine in asked)
@@ -101,7 +101,7 @@ internal sealed class TlsCluster : IAsyncDisposable
         return $"{JsonNode.Parse(await asked.Api.SendAsync(HttpMethod.Post, $"/api/jobs/{job}/run"))!["executionId"]}";
     }
 
-    /// <summary>Each job ran once for every second of that time, and the audit log has every manual run.</summary>
+    /// <summary>Asserts that each job ran once for every second of the period, and that the audit log has every manual run.</summary>
     public async Task AssertNothingLostAsync(long from, long through)
     {
         foreach (var job in Ticks.Jobs) await Ticks.AssertWholeAsync(job, from, through);
