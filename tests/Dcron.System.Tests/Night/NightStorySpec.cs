@@ -22,7 +22,7 @@ public sealed class NightStorySpec(UiCluster ui)
     private string Ledger => Path.Combine(ui.Cluster.Directory, "warehouse.txt");
 
     [Fact]
-    public async Task A_broken_chain_of_four_is_seen_understood_and_mended_for_its_due_time()
+    public async Task A_failed_workflow_is_shown_explained_and_rerun_for_its_due_time()
     {
         await File.WriteAllTextAsync(Path.Combine(ui.Cluster.Directory, "transform.sh"), Transform);
         await PutTransformAsync("net", "n1");

@@ -17,7 +17,7 @@ public sealed class ArchivesSpec
     };
 
     [Fact]
-    public async Task Each_has_the_programs_of_its_platform_with_all_that_they_need()
+    public async Task Each_archive_has_the_executables_of_its_platform_and_their_dependencies()
     {
         var zips = Directory.GetFiles(await Packed.PackagesAsync(), "dcron-?.*.zip");
         Assert.NotEmpty(zips);
@@ -41,7 +41,7 @@ public sealed class ArchivesSpec
     }
 
     [Fact]
-    public async Task The_man_pages_have_the_commands_and_groff_finds_no_fault()
+    public async Task The_man_pages_list_the_commands_and_render_without_groff_warnings()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It takes groff.");
         await using var zip = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"dcron-?.*-{RuntimeInformation.RuntimeIdentifier}.zip"));

@@ -4,7 +4,7 @@ public sealed partial class DebSpec
 {
     // tests/cron/package.sh tests replacing the real cron under systemd.
     [Fact]
-    public async Task Dcron_cron_runs_the_crontab_of_a_user_and_releases_the_lock_of_cron_when_removed()
+    public async Task The_dcron_cron_package_runs_user_crontabs_and_releases_crons_lock_on_removal()
     {
         await using var machine = await DebianMachine.WithoutSystemdAsync();
 

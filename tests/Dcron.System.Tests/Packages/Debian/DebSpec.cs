@@ -55,7 +55,7 @@ public sealed partial class DebSpec
     }
 
     [Fact]
-    public async Task Says_why_it_sets_no_node_up_and_runs_without_systemd()
+    public async Task Explains_why_setup_is_skipped_or_fails_and_runs_without_systemd()
     {
         await using var machine = await DebianMachine.WithoutSystemdAsync();
         await machine.DoAsync($"{Crontab}\nsystemd-socket-activate -l 127.0.0.1:8080 true >/tmp/listener 2>&1 &");
@@ -96,7 +96,7 @@ public sealed partial class DebSpec
     }
 
     [Fact]
-    public async Task Starts_no_open_node_from_settings_that_were_left_behind()
+    public async Task Does_not_start_an_unauthenticated_node_from_leftover_settings()
     {
         Sandbox.SkipUnlessPossible();
         await using var machine = await DebianMachine.WithSystemdAsync("""mkdir etc/dcron; echo 'include "single.conf"' >etc/dcron/node.conf""");
@@ -109,7 +109,7 @@ public sealed partial class DebSpec
     }
 
     [Fact, Trait("tier", "release")]
-    public async Task Takes_over_from_a_manual_installation_of_the_first_release()
+    public async Task Upgrades_a_manual_installation_of_the_first_release()
     {
         Sandbox.SkipUnlessPossible();
         var dotnet = Path.GetFullPath("../../..", System.Runtime.InteropServices.RuntimeEnvironment.GetRuntimeDirectory());

@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Packages.Image;
 public sealed class ImageSpec
 {
     [Fact]
-    public async Task Runs_a_mounted_crontab_as_its_own_user_and_a_secured_node_as_any_other()
+    public async Task Runs_a_mounted_crontab_as_the_default_user_and_a_secured_node_as_any_uid()
     {
         Sandbox.SkipUnlessPossible();
         using var layout = new Scratch(inMemory: true);

@@ -13,7 +13,7 @@ public sealed partial class PluginSpec
     [Theory]
     [InlineData("net8.0")]
     [InlineData("net10.0")]
-    public async Task Has_library_comments_and_symbols_for(string framework)
+    public async Task The_package_has_the_assembly_XML_docs_and_symbols_for_each_framework(string framework)
     {
         await using var package = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"{Name}.*.nupkg"));
         await using var symbols = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"{Name}.*.snupkg"));
@@ -24,7 +24,7 @@ public sealed partial class PluginSpec
     }
 
     [Fact]
-    public async Task Has_a_manual_a_licence_and_a_description()
+    public async Task The_package_has_a_readme_a_license_and_a_description()
     {
         await using var package = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"{Name}.*.nupkg"));
         await using var nuspec = await package.GetEntry($"{Name}.nuspec")!.OpenAsync();
@@ -37,7 +37,7 @@ public sealed partial class PluginSpec
 
     /// <summary>Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed runtime.</summary>
     [Fact]
-    public async Task Is_added_to_an_empty_project_and_does_what_its_manual_says()
+    public async Task The_readme_examples_work_in_a_new_project()
     {
         using var scratch = new Scratch(inMemory: true);
         var package = await Packed.PackageAsync($"{Name}.*.nupkg");

@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Packages.NuGet;
 public sealed class ToolSpec
 {
     [Fact]
-    public async Task Tool_and_client_are_installed_and_do_what_their_manuals_say_with_a_node_from_the_archive()
+    public async Task The_tool_and_client_readme_examples_work_against_a_node_from_the_archive()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The manual's lines are for a shell.");
         using var scratch = new Scratch(inMemory: true);

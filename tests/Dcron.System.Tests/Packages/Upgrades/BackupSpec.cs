@@ -17,7 +17,7 @@ public sealed class BackupSpec : IDisposable
     private readonly Ticks ticks = new();
 
     [Fact]
-    public async Task All_comes_back_on_other_stores_and_the_past_runs_only_when_asked()
+    public async Task Restores_everything_to_other_stores_and_catches_up_only_on_request()
     {
         var (today, backup) = (await Machine.TodayAsync(), files.PathOf("backup.json"));
         await using Store sqlite = await Store.StartAsync(Store.Sqlite), etcd = await Store.StartAsync(Store.Etcd);

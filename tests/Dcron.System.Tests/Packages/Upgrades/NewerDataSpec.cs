@@ -3,7 +3,7 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 public sealed class NewerDataSpec
 {
     [Fact]
-    public async Task A_data_folder_of_a_newer_release_is_refused_and_left_as_it_is()
+    public async Task Rejects_a_data_directory_of_a_newer_release_without_changing_it()
     {
         await using var store = await Store.StartAsync(Store.Sqlite);
         await using var machine = new Machine("a", store);

@@ -26,7 +26,7 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
     }
 
     [Fact]
-    public async Task Goes_up_back_and_up_again_node_by_node_and_no_second_is_lost_or_doubled()
+    public async Task Rolling_upgrade_rollback_and_second_upgrade_lose_or_duplicate_no_run()
     {
         var (old, today) = (await OldRelease.First.FolderAsync(), await Machine.TodayAsync());
         await StartAsync(a, old, $"akka.cluster.seed-nodes={a.Seed}");

@@ -7,7 +7,7 @@ public sealed class SecondReleaseUpgradeSpec : IAsyncDisposable
     private readonly TlsCluster cluster = new(etcd: null);
 
     [Fact]
-    public async Task Upgrades_and_rolls_back_node_by_node_and_no_second_is_lost_or_doubled()
+    public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_run()
     {
         var (old, today) = (await OldRelease.Second.FolderAsync(), await Machine.TodayAsync());
         var (a, b, c, worker) = (cluster.Schedulers[0], cluster.Schedulers[1], cluster.Schedulers[2], cluster.Worker);
