@@ -10,9 +10,16 @@ internal sealed class Scratch(bool inMemory = false) : IDisposable
         ? Directory.CreateDirectory($"{Memory}/dcron-packages-{Guid.NewGuid():N}").FullName
         : Directory.CreateTempSubdirectory("dcron-packages-").FullName;
 
-    private static bool HasMemory => OperatingSystem.IsLinux()
-        && File.ReadLines("/proc/mounts").LastOrDefault(mount => mount.Split(' ')[1] == Memory)?.Contains("noexec", StringComparison.Ordinal) == false
-        && new DriveInfo(Memory).AvailableFreeSpace > 8L << 30;
+    private static bool HasMemory
+    {
+        get
+        {
+            if (!OperatingSystem.IsLinux()) return false;
+            var mount = File.ReadLines("/proc/mounts").LastOrDefault(line => line.Split(' ')[1] == Memory);
+            if (mount is null || mount.Contains("noexec", StringComparison.Ordinal)) return false;
+            return new DriveInfo(Memory).AvailableFreeSpace > 8L << 30;
+        }
+    }
 
     public string PathOf(string relative) => Path.Combine(Folder, relative);
 

@@ -55,12 +55,14 @@ internal sealed class Ticks : IDisposable
 
     /// <summary>The due times that ran, in Unix seconds and sorted.</summary>
     /// <param name="job">Null matches every job.</param>
-    public List<long> Of(string? job, Machine? on = null) => !File.Exists(Path) ? [] :
-    [
-        .. File.ReadAllText(Path).Split('\n').SkipLast(1).Select(line => line.Split(' '))
-            .Where(words => (job is null || words[0] == job) && (on is null || words[2] == on.Name))
-            .Select(words => DateTimeOffset.Parse(words[1], CultureInfo.InvariantCulture).ToUnixTimeSeconds()).Order(),
-    ];
+    public List<long> Of(string? job, Machine? on = null)
+    {
+        if (!File.Exists(Path)) return [];
+
+        var runs = File.ReadAllText(Path).Split('\n').SkipLast(1).Select(line => line.Split(' '));
+        var matching = runs.Where(words => (job is null || words[0] == job) && (on is null || words[2] == on.Name));
+        return [.. matching.Select(words => DateTimeOffset.Parse(words[1], CultureInfo.InvariantCulture).ToUnixTimeSeconds()).Order()];
+    }
 
     /// <summary>Waits for a run that is due after now.</summary>
     public Task RunsAsync(string? job, Machine on)
