@@ -1,4 +1,4 @@
 namespace Dcron.Chaos;
 
-/// <summary>The run cannot go on, for a reason that is no fault of Dcron's; the message says what to do.</summary>
+/// <summary>The chaos run cannot continue, for a reason other than a Dcron bug. The message says what to do.</summary>
 internal sealed class ChaosException(string message, Exception? cause = null) : Exception(message, cause);

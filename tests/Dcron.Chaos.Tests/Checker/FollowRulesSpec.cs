@@ -37,7 +37,7 @@ public sealed class FollowRulesSpec
         Assert.Equal(["follow"], OnlyOne(outcome).Followed(new After("j", On: on)).Broken());
     }
 
-    // The parent's node was thrown out while it ran, which is Lost and a failure; what the node told later stands in the history now.
+    // The upstream job's node was downed during the run, so the run was Lost, which is a failure. The node's late result then replaced that in the history.
     [Fact]
     public void Lets_a_follower_go_by_what_was_known_of_a_node_that_was_thrown_out()
     {
@@ -78,7 +78,7 @@ public sealed class FollowRulesSpec
     private static Story Ended(string outcome) =>
         Story.Clean().Forget(20).Ran(20, 20, 22, outcome: outcome);
 
-    // Of the job's three due times only that at 20 s counts: the others were skipped.
+    // Only the due time at 20 s runs. The job's other two are skipped.
     private static Story OnlyOne(string outcome) =>
         Ended(outcome).Forget(10).Accounted(10, "Skipped").Forget(30).Accounted(30, "Skipped");
 

@@ -9,7 +9,7 @@ public sealed class IsolationRulesSpec
 {
     [Theory]
     [InlineData(2, true, false)]
-    [InlineData(40, false, false)] // the run ended first
+    [InlineData(40, false, false)] // The chaos run ended before the limit.
     [InlineData(61, false, true)]
     [InlineData(61, true, true)]
     public void Allows_a_minute_for_a_healthy_start_and_for_the_report_of_a_stall(int seconds, bool met, bool isViolation)

@@ -2,7 +2,7 @@ using Dcron.Chaos.Operation;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>What the client of a <see cref="Story"/> asks, beside what the story itself can tell.</summary>
+/// <summary>Creates client calls for a <see cref="Story"/> that its own methods cannot express.</summary>
 internal static class Requests
 {
     public static ClientCall Run(string suffix, double at, string? key = null, bool answered = true) =>

@@ -6,10 +6,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>
-/// A run made by hand, told in seconds after eight o'clock. The job "j" is due every ten seconds on one node, at most once; what is told
-/// is of it, or of the job that <see cref="Of"/> named last.
-/// </summary>
+/// <summary>Builds the evidence of a chaos run, with times in seconds after 08:00. The job "j" is due every ten seconds on one node, at most once. Methods apply to it, or to the job last selected with <see cref="Of"/>.</summary>
 internal sealed class Story
 {
     private static readonly DateTimeOffset Eight = new(2026, 11, 24, 8, 0, 0, TimeSpan.Zero);
@@ -31,7 +28,7 @@ internal sealed class Story
 
     public static string Id(double due, string suffix = "", string job = "j") => $"{job}.{At(due).UtcDateTime:yyyyMMdd'T'HHmmss'Z'}{(suffix.Length == 0 ? "" : "." + suffix)}";
 
-    /// <summary>Put at 1 s; 10, 20 and 30 s are due, run and are told of; the end is at 35 s.</summary>
+    /// <summary>A run without violations: the job is created at 1 s and runs at 10, 20 and 30 s. The run ends at 35 s.</summary>
     public static Story Clean(Func<ChaosJob, ChaosJob>? change = null)
     {
         var story = new Story();
@@ -40,10 +37,10 @@ internal sealed class Story
         return story;
     }
 
-    /// <summary>A clean run of another job besides, which runs after "j" (and others): what is told next is of it.</summary>
+    /// <summary>Adds and selects a dependent job.</summary>
     public Story Followed(After after, string name = "f") => Of(new ChaosJob { Name = name, After = after }).Put(1);
 
-    /// <summary>What is told next is of this job.</summary>
+    /// <summary>Adds a job and selects it for the calls that follow.</summary>
     public Story Of(ChaosJob other)
     {
         job = jobs[other.Name] = other;
@@ -68,7 +65,7 @@ internal sealed class Story
         return this;
     }
 
-    /// <summary>It ran on that node, and Dcron tells so.</summary>
+    /// <summary>Adds a run to the ledger, the history and, unless it has a suffix, the accounting.</summary>
     public Story Ran(double due, double from, double to, string node = "a", int attempt = 1, string outcome = "Succeeded", string suffix = "", string trigger = "")
     {
         Started(due, from, to, node, attempt, suffix);
@@ -76,7 +73,7 @@ internal sealed class Story
         return suffix.Length == 0 ? Accounted(due, outcome) : this;
     }
 
-    /// <summary>Only the ledger knows of it.</summary>
+    /// <summary>Adds a run to the ledger only.</summary>
     public Story Started(double due, double from, double? to, string node = "a", int attempt = 1, string suffix = "")
     {
         var start = new LedgerLine(Id(due, suffix, job.Name), node, attempt, job.Edition, ++processes, IsStart: true, At(from), At(from));
@@ -85,7 +82,7 @@ internal sealed class Story
         return this;
     }
 
-    /// <summary>Only the history knows of it. What was cancelled somebody has killed, unless <see cref="NobodyKilled"/>.</summary>
+    /// <summary>Adds a run to the history only. A cancelled run also gets a kill request, which <see cref="NobodyKilled"/> removes.</summary>
     public Story Recorded(double due, string? outcome, double? from, double? to, string node = "a", int attempt = 1, string suffix = "", string trigger = "")
     {
         if (trigger.Length == 0) trigger = suffix.Length > 0 ? "manual" : job.After is null ? "schedule" : "after";
@@ -111,7 +108,7 @@ internal sealed class Story
         return this;
     }
 
-    /// <summary>As if nothing were known of it anywhere.</summary>
+    /// <summary>Removes the due time from the ledger, the history and the accounting.</summary>
     public Story Forget(double due)
     {
         ledger.RemoveAll(l => l.Execution == Id(due, job: job.Name));
@@ -138,7 +135,6 @@ internal sealed class Story
         return this;
     }
 
-    /// <summary>By its jitter it is to start then.</summary>
     public Story StartsAt(double due, double at)
     {
         startTimes[(job.Name, At(due))] = At(at);
@@ -157,7 +153,7 @@ internal sealed class Story
         return this;
     }
 
-    /// <summary>The rules that were broken, each named once.</summary>
+    /// <summary>The distinct names of the violated rules, sorted.</summary>
     public IReadOnlyList<string> Broken() => [.. Verdict.Of(Evidence()).Select(v => v.Rule).Distinct().Order(StringComparer.Ordinal)];
 
     public Evidence Evidence() => new()

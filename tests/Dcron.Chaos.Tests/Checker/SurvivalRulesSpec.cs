@@ -130,7 +130,7 @@ public sealed class SurvivalRulesSpec
     private static Story Unfinished(string outcome, Func<ChaosJob, ChaosJob>? change = null) =>
         Interrupted(change).Started(10, 10, to: null).Recorded(10, outcome, 10, 16).Accounted(10, outcome);
 
-    /// <param name="output">Makes the recorded output from the two lines that a command prints. Null: both are recorded.</param>
+    /// <param name="output">Builds the recorded output from the two lines that a command prints. If null, both are recorded.</param>
     private static Evidence Adopting(Story story, Func<string, string, string>? output = null)
     {
         var evidence = story.Evidence();

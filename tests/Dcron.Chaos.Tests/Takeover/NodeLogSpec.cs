@@ -32,7 +32,7 @@ public sealed class NodeLogSpec
         Assert.Null(NodeLog.NewTerm(NodeLog.Parse("b", lines, Noon), before: 8, Noon));
     }
 
-    // As a node of this machine would write it.
+    // Nodes write their logs in the machine's local time.
     private static DateTimeOffset Local(int day, int hour, int minute, int second, int millisecond = 0)
     {
         var time = new DateTime(2026, 11, day, hour, minute, second, millisecond, DateTimeKind.Unspecified);

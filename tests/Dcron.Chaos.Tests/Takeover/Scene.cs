@@ -4,7 +4,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Tests.Takeover;
 
-/// <summary>A round made by hand, told in seconds after eight o'clock: node a is struck at 20.5 s, and the job "j" is due each second from 10 s to 30 s.</summary>
+/// <summary>Builds a failover round, with times in seconds after 08:00. The fault hits node a at 20.5 s, and the job "j" is due every second from 10 s to 30 s.</summary>
 internal sealed class Scene
 {
     public const double Struck = 20.5;
@@ -20,7 +20,7 @@ internal sealed class Scene
 
     public static DateTimeOffset At(double second) => Eight.AddSeconds(second);
 
-    /// <summary>All ran on node b, 10 ms late.</summary>
+    /// <summary>A round in which every due time ran on node b, 10 ms late.</summary>
     public static Scene Clean()
     {
         var scene = new Scene();
@@ -35,7 +35,7 @@ internal sealed class Scene
         return this;
     }
 
-    /// <summary>It has no start, and Dcron says this of it; null: nothing.</summary>
+    /// <summary>Removes the due time's start, and records the outcome if one is given.</summary>
     public Scene DidNotRun(double second, string? outcome = null, string reason = "a reason")
     {
         ledger.RemoveAll(l => l.Due == At(second));

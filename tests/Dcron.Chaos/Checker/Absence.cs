@@ -3,13 +3,13 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>For how long nobody scheduled: told, and no violation by itself.</summary>
-/// <param name="WhileOneCould">The longest time at a stretch in which a scheduler node was there that nothing kept from it.</param>
+/// <summary>How long the cluster had no working active scheduler. This is reported, but is not a violation.</summary>
+/// <param name="WhileOneCould">The longest continuous absence during which a healthy scheduler node was available.</param>
 internal sealed record Absence(TimeSpan Total, TimeSpan Longest, TimeSpan WhileOneCould)
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
-    // What keeps one node from what it does, though its process lives.
+    // Faults that disable a node while its process stays alive.
     private static readonly string[] Hindrances = ["stop", "cut"];
 
     public static Absence Of(Evidence evidence, IReadOnlyCollection<string> schedulers)
@@ -36,7 +36,7 @@ internal sealed record Absence(TimeSpan Total, TimeSpan Longest, TimeSpan WhileO
 
         return new Absence(total, longest, whileOneCould);
 
-        // The same process from then on, and nothing hinders it now.
+        // True if the same process has run since the given time and no fault currently disables it.
         bool IsAble(string node, DateTimeOffset at, DateTimeOffset since) =>
             evidence.Lives.Any(l => l.Node == node && l.From <= since && at < l.To) && !hindrances.Exists(h => h.Target == node && h.From <= at && at < h.To);
     }

@@ -3,7 +3,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>The evidence, arranged for looking things up.</summary>
+/// <summary>The evidence of a run, indexed for the rules' lookups.</summary>
 internal sealed class CaseFile
 {
     private readonly Dictionary<string, RecordedExecution> recorded;
@@ -32,7 +32,7 @@ internal sealed class CaseFile
 
     public ILookup<string, LedgerLine> StartsOf { get; }
 
-    /// <summary>By job: what held when.</summary>
+    /// <summary>Each job's known state over time, by job name.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<Span>> Timelines { get; }
 
     public ChaosJob Job(LedgerLine line) => Evidence.Jobs[line.Job];
@@ -42,16 +42,13 @@ internal sealed class CaseFile
     public RecordedAttempt? Recorded(LedgerLine line) =>
         Recorded(line.Execution)?.Attempts.FirstOrDefault(a => a.Node == line.Node && a.Number == line.Attempt);
 
-    /// <summary>What Dcron says became of a due time; null: nothing.</summary>
+    /// <summary>Dcron's accounting entry for a due time, or null if there is none.</summary>
     public AccountedDue? Accounted(string job, DateTimeOffset due, string suffix = "") => accounted.GetValueOrDefault((job, due, suffix));
 
-    /// <summary>When the attempt wrote that it ended; null: it did not.</summary>
+    /// <summary>When the attempt wrote its end line to the ledger, or null if it never did.</summary>
     public DateTimeOffset? EndOf(LedgerLine start) => ends[(start.Execution, start.Node, start.Attempt)].FirstOrDefault(l => l.Process == start.Process)?.At;
 
-    /// <summary>
-    /// Until when the work counts: until it ended, or its node died or it was given up as lost. What goes on after that nobody can know, and
-    /// its place is free again. A command that must survive its node's process keeps its place.
-    /// </summary>
+    /// <summary>When the attempt stops counting as running: when it ends, its node dies or it is marked Lost. Dcron cannot know whether it runs after that, so its slot is free. A command that must survive its node's process keeps its slot.</summary>
     public DateTimeOffset RunsUntil(LedgerLine start)
     {
         var record = Recorded(start);
@@ -61,17 +58,14 @@ internal sealed class CaseFile
         return record is { Outcome: "Lost", FinishedAt: { } lost } && lost < until ? lost : until;
     }
 
-    /// <summary>
-    /// Whether a node died between two instants. One that is thrown out of the cluster ends itself only when it hears of it, and what it
-    /// then tells of its work replaces <c>Lost</c> in the history: until the later instant it may have stood there.
-    /// </summary>
+    /// <summary>Whether a node died in the time range. A downed node exits only when it learns that it was downed, and its late results then replace <c>Lost</c> in the history. An attempt may therefore have been Lost until the end of the range.</summary>
     public bool Died(string node, DateTimeOffset from, DateTimeOffset to) => deaths[node].Any(d => d >= from && d <= to);
 
-    /// <summary>By how much the node's clock was off then.</summary>
+    /// <summary>The absolute offset of the node's clock at that time.</summary>
     public TimeSpan ShiftOf(string node, DateTimeOffset at) =>
         Evidence.Shifts.Where(s => s.Node == node && s.From <= at && at <= s.To).Select(s => s.By.Duration()).DefaultIfEmpty(TimeSpan.Zero).Max();
 
-    /// <summary>Whether the job was deleted at some time between two instants.</summary>
+    /// <summary>Whether the job was deleted in the time range.</summary>
     public bool WasDeleted(string job, DateTimeOffset from, DateTimeOffset to) =>
         Evidence.Calls.Any(c => c.Kind == CallKind.Delete && c.Job == job && c.Sent <= to && c.Done >= from);
 }

@@ -3,10 +3,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What answers to the client promise.</summary>
+/// <summary>Checks the guarantees that API responses give to the client.</summary>
 internal static class ClientRules
 {
-    /// <summary>After the answer to a pause, a delete or an edit nothing starts that it forbids, but on nodes that the answer named.</summary>
+    /// <summary>After a pause, delete or edit is acknowledged, nothing that it forbids may start, except on nodes that the response lists.</summary>
     public static IEnumerable<Violation> StartedAfterReply(CaseFile file)
     {
         foreach (var start in file.Starts.Where(l => l.IsScheduled))
@@ -24,14 +24,14 @@ internal static class ClientRules
         }
     }
 
-    /// <summary>A run that was promised is in the history.</summary>
+    /// <summary>An acknowledged manual run must be in the history.</summary>
     public static IEnumerable<Violation> RunForgotten(CaseFile file) =>
         from call in file.Evidence.Calls
         where call is { Kind: CallKind.Run, Acknowledged: true, Execution: not null }
             && file.Recorded(call.Execution!) is null && !DeletedLater(file, call)
         select new Violation("run forgotten", call.Job, call.Done, $"the run {call.Execution} was acknowledged, and the history does not know it");
 
-    /// <summary>Requests with one key are one run, and there are no more runs than were asked for.</summary>
+    /// <summary>Requests with the same idempotency key must produce one run, and there must not be more runs than requests.</summary>
     public static IEnumerable<Violation> RunDoubled(CaseFile file)
     {
         var manual = file.Evidence.History.Where(e => e.Trigger == "manual").ToLookup(e => ExecutionName.Job(e.Id));
@@ -46,7 +46,7 @@ internal static class ClientRules
         }
     }
 
-    /// <summary>After the answer to a kill nothing of the execution starts, but on nodes that the answer named.</summary>
+    /// <summary>After a kill is acknowledged, no attempt of the execution may start, except on nodes that the response lists.</summary>
     public static IEnumerable<Violation> StartedAfterKill(CaseFile file) =>
         from call in file.Evidence.Calls
         where call is { Kind: CallKind.Kill, Acknowledged: true, Execution: not null }
@@ -54,18 +54,18 @@ internal static class ClientRules
         where start.Born > call.Done + Verdict.Grain && !call.Unreached.Contains(start.Node) && !HadStartedBefore(file, start, call.Done)
         select new Violation("after reply", start.Job, start.Born, $"the execution was killed, acknowledged at {call.Done:HH:mm:ss.fff}: {start}");
 
-    /// <summary>What has run for a due time is not run again by a backfill.</summary>
+    /// <summary>A backfill must not repeat a due time that already ran.</summary>
     public static IEnumerable<Violation> BackfilledTwice(CaseFile file) =>
         from due in file.Starts.Where(l => l.IsScheduled || file.Recorded(l.Execution) is { Trigger: "backfill" }).GroupBy(l => (l.Job, l.Due))
         let executions = due.Select(l => l.Execution).Distinct().ToList()
         where executions.Count > 1 && !file.WasDeleted(due.Key.Job, due.Key.Due, due.Max(l => l.Born))
         select new Violation("backfill", due.Key.Job, due.Max(l => l.Born), $"one due time has run more than once: {string.Join(", ", executions)}");
 
-    // When a process was made is told a little too early, and what a resume lets go starts within milliseconds.
+    // The margins are needed because process creation times read slightly early, and runs start within milliseconds of a resume.
     private static Span? Holding(CaseFile file, LedgerLine start) =>
         file.Timelines.GetValueOrDefault(start.Job)?.FirstOrDefault(s => s.From + Verdict.Grain < start.Born && start.Born + Verdict.Grain < s.To);
 
-    // The executor had begun with it when it was asked: then its process may be made a little later than the answer is given.
+    // If the executor had already begun the launch, the process may be created slightly after the response.
     private static bool HadStartedBefore(CaseFile file, LedgerLine start, DateTimeOffset answered) =>
         file.Recorded(start)?.StartedAt is { } begun && begun <= answered + file.ShiftOf(start.Node, start.Born);
 

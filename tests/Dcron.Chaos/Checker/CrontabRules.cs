@@ -2,10 +2,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>A watched line starts a due time at most once and from its node's own file, and the history has every start.</summary>
+/// <summary>A watched line must start each due time at most once and from its node's own file. The history must have every start.</summary>
 internal static class CrontabRules
 {
-    // A line cannot set its retention, so a long run outlasts the default of 1,000 executions, which includes those that never started.
+    // A line cannot set its retention, so a long run exceeds the default of 1,000 executions, which includes those that never started.
     private const int RunsInHistory = 500;
 
     public static IEnumerable<Violation> Broken(CaseFile file) => Broken(file.Evidence.LineRuns, file.Evidence.LineHistory, file.Evidence.End);

@@ -2,24 +2,24 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What calendars and jitter make of due times.</summary>
+/// <summary>Checks that due times respect calendars and jitter.</summary>
 internal static class DueRules
 {
-    /// <summary>What a calendar excludes does not start, unless a person asked for it.</summary>
+    /// <summary>A due time that a calendar excludes must not start. Manual runs are exempt.</summary>
     public static IEnumerable<Violation> StartedThoughExcluded(CaseFile file) =>
         from start in file.Starts
         where file.Job(start).Exclusion is { } exclusion && exclusion.Covers(start.Due)
         where start.IsScheduled || file.Recorded(start.Execution) is { Trigger: "backfill" }
         select new Violation("excluded", start.Job, start.Born, $"calendar {file.Job(start).Exclusion!.Calendar} excludes its due time: {start}");
 
-    /// <summary>What a calendar excludes is a due time, and skipped for that reason.</summary>
+    /// <summary>A skip must name the calendar as its reason exactly when the calendar excludes the due time.</summary>
     public static IEnumerable<Violation> SkippedForAnotherReason(CaseFile file) =>
         from entry in file.Evidence.Accounting
         where entry.Outcome == "Skipped" && file.Evidence.Jobs[entry.Job].Exclusion is { } exclusion
             && exclusion.Covers(entry.Due) != entry.Reason.Contains($"'{exclusion.Calendar}'", StringComparison.Ordinal)
         select new Violation("excluded", entry.Job, entry.Due, $"{entry.Job}, due {entry.Due:HH:mm:ss}, is skipped for another reason than whether its calendar excludes it: {entry.Reason}");
 
-    /// <summary>The start within a job's jitter is within its window, and nothing starts before it.</summary>
+    /// <summary>A jittered start time must be within the jitter window, and the job must not start before it.</summary>
     public static IEnumerable<Violation> OutsideJitter(CaseFile file)
     {
         foreach (var ((job, due), at) in file.Evidence.StartTimes)

@@ -2,10 +2,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What jobs that run after others must keep. That nothing runs twice for the same due time is <see cref="LaunchRules.StartedTwice"/>.</summary>
+/// <summary>Checks dependent jobs. <see cref="LaunchRules.StartedTwice"/> covers duplicate runs for one due time.</summary>
 internal static class FollowRules
 {
-    /// <summary>When its parents have ended as wanted a job runs, or is skipped with a reason.</summary>
+    /// <summary>When its upstream jobs end with the required outcomes, a dependent job must run or be skipped with a reason.</summary>
     public static IEnumerable<Violation> NotFollowed(CaseFile file)
     {
         foreach (var job in file.Evidence.Jobs.Values.Where(j => j.After is not null))
@@ -15,7 +15,7 @@ internal static class FollowRules
             foreach (var ends in known)
             {
                 var last = ends.Max(e => e.At);
-                // Of what is due after the end nothing was read.
+                // No data was collected for due times after the end of the run.
                 var execution = $"{job.Name}.{ends.Key}";
                 if (last <= since || ExecutionName.Due(execution) >= file.Evidence.End || !job.After.IsReady([.. ends.Select(e => e.Execution.Outcome)])) continue;
                 if (file.Recorded(execution) is not null || file.Accounted(job.Name, ExecutionName.Due(execution), ExecutionName.Suffix(execution)) is { Outcome: "Skipped", Reason.Length: > 0 }) continue;
@@ -24,7 +24,7 @@ internal static class FollowRules
         }
     }
 
-    /// <summary>A job runs after others only when they have ended as wanted.</summary>
+    /// <summary>A dependent job may run only after its upstream jobs ended with the required outcomes.</summary>
     public static IEnumerable<Violation> FollowedNothing(CaseFile file)
     {
         foreach (var start in file.Starts.Where(l => l.Attempt == 1 && file.Job(l).After is not null && file.Recorded(l.Execution) is { Trigger: "after" }))
@@ -36,13 +36,13 @@ internal static class FollowRules
         }
     }
 
-    // A node that is taken for lost may tell the history later how its work ended. Whoever follows went by what was known.
+    // A node that is presumed lost may report its results later. Dependent jobs acted on the outcome that was known at the time.
     private static readonly TimeSpan ToldLater = TimeSpan.FromSeconds(60);
 
     private static string? AsLost(CaseFile file, RecordedExecution? parent, DateTimeOffset followed) =>
         parent?.Attempts.Any(a => MayHaveBeenLost(file, parent.Id, a, followed)) == true ? "Lost" : parent?.Outcome;
 
-    // An awaited command is never Lost, not even for a while.
+    // An awaited command is never marked Lost, even temporarily.
     private static bool MayHaveBeenLost(CaseFile file, string execution, RecordedAttempt attempt, DateTimeOffset followed) =>
         attempt.StartedAt is { } started && file.Died(attempt.Node, started, followed + ToldLater)
         && !file.StartsOf[execution].Any(l => l.Node == attempt.Node && l.Attempt == attempt.Number && file.Survival.IsProtected(l));

@@ -2,14 +2,14 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What Dcron tells of the run, against what the ledger and the schedules say.</summary>
+/// <summary>Compares Dcron's history and accounting with the ledger and the schedules.</summary>
 internal static class HistoryRules
 {
     private static readonly string[] Final = ["Succeeded", "Failed", "TimedOut", "Cancelled", "Lost", "Skipped"];
     private static readonly string[] HaveRun = ["Succeeded", "Failed", "TimedOut", "Lost"];
     private static readonly TimeSpan OneSecond = TimeSpan.FromSeconds(1);
 
-    /// <summary>Every due time of the schedules that were in force has an execution, or a skip with a reason.</summary>
+    /// <summary>Every due time of the schedules in effect must have an execution, or a skip with a reason.</summary>
     public static IEnumerable<Violation> NotAccountedFor(CaseFile file)
     {
         foreach (var (job, spans) in file.Timelines)
@@ -21,7 +21,7 @@ internal static class HistoryRules
                 continue;
             }
 
-            // What was due in an earlier life of the name went with that job.
+            // Due times of a deleted job with the same name were removed with that job.
             foreach (var due in spans.Where(s => s.Life == spans[^1].Life).SelectMany(DueTimes))
             {
                 if (file.Accounted(job, due) is not { } entry) yield return new Violation("identity", job, due, $"nothing is known of {job}, due {due:HH:mm:ss}");
@@ -31,7 +31,7 @@ internal static class HistoryRules
         }
     }
 
-    /// <summary>Nothing is open when the time to settle is over.</summary>
+    /// <summary>No execution may be unfinished after the settling period.</summary>
     public static IEnumerable<Violation> NotFinal(CaseFile file) =>
     [
         .. file.Evidence.StillOpen.Select(o => new Violation("not final", ExecutionName.Job(o), ExecutionName.Due(o.Split(' ')[0]), $"still open: {o}")),
@@ -41,7 +41,7 @@ internal static class HistoryRules
            select new Violation("not final", ExecutionName.Job(execution.Id), ExecutionName.Due(execution.Id), $"{execution.Id} has no outcome in the history"),
     ];
 
-    /// <summary>What the ledger says has started, the history says has run, or may have.</summary>
+    /// <summary>Every start in the ledger must be in the history as an attempt that ran or may have run.</summary>
     public static IEnumerable<Violation> StartedWithoutRecord(CaseFile file)
     {
         foreach (var start in file.Starts)
@@ -57,7 +57,7 @@ internal static class HistoryRules
         }
     }
 
-    /// <summary>What the history says succeeded, the ledger saw start and end.</summary>
+    /// <summary>Every success in the history must have a start and an end in the ledger.</summary>
     public static IEnumerable<Violation> RecordedWithoutStart(CaseFile file)
     {
         foreach (var execution in file.Evidence.History)
@@ -73,7 +73,7 @@ internal static class HistoryRules
         }
     }
 
-    // The ends of a span are left out: the clock that decided may have been the other side of a second.
+    // Excludes a second at each end of the span, because the scheduler's clock may have been on the other side of a second boundary.
     private static IEnumerable<DateTimeOffset> DueTimes(Span span)
     {
         if (span.Definition?.Beat is not { } beat) return [];
