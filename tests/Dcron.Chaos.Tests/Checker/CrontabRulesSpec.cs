@@ -11,7 +11,7 @@ public sealed class CrontabRulesSpec
     [InlineData("e1 e2", "Succeeded", "a.1 started on e1 and e2")]
     [InlineData("e2", "Succeeded", "a.1 ran on e2 from the file of e1")]
     [InlineData("e1", "Skipped", "a.1 ran on e1, but the history does not say so")]
-    public void Judges_the_starts_of_a_line(string nodes, string outcome, string? expected)
+    public void Reports_duplicate_misplaced_and_unrecorded_starts_of_a_crontab_line(string nodes, string outcome, string? expected)
     {
         var violations = CrontabRules.Broken(
             [.. nodes.Split(' ').Select(node => new LineRun("a.1", node, "e1"))], [new RecordedExecution("a.1", "schedule", outcome, [])], default);

@@ -7,39 +7,39 @@ public sealed class DueRulesSpec
     private static readonly Exclusion From20To25 = new("freeze", "", Period: 60, Offset: 20, Length: 5, Blackout: false);
 
     [Fact]
-    public void Lets_what_a_calendar_excludes_be_skipped_for_that() =>
+    public void Accepts_a_skip_caused_by_a_calendar_exclusion() =>
         Assert.Empty(Excluding().Forget(20).Accounted(20, "Skipped", "calendar 'freeze': its window").Broken());
 
     [Fact]
-    public void Finds_a_start_that_a_calendar_excludes() => Assert.Equal(["excluded"], Excluding().Broken());
+    public void Reports_a_start_of_an_excluded_due_time() => Assert.Equal(["excluded"], Excluding().Broken());
 
     [Fact]
-    public void Finds_a_backfill_of_what_a_calendar_excludes() =>
+    public void Reports_a_backfill_of_an_excluded_due_time() =>
         Assert.Equal(["excluded"], Excluding().Forget(20).Ran(20, 27, 28, suffix: "b1", trigger: "backfill").Accounted(20, "Succeeded").Broken());
 
     [Fact]
-    public void Lets_a_run_by_hand_start_whatever_calendars_say() =>
+    public void Allows_a_manual_run_during_a_calendar_exclusion() =>
         Assert.Empty(Excluding().Forget(20).Accounted(20, "Skipped", "calendar 'freeze': its window").Asked(Requests.Run("m1", 21)).Ran(21, 21, 22, suffix: "m1").Broken());
 
     [Fact]
-    public void Finds_an_excluded_due_time_that_nothing_is_known_of() => Assert.Equal(["identity"], Excluding().Forget(20).Broken());
+    public void Reports_an_excluded_due_time_without_a_record() => Assert.Equal(["identity"], Excluding().Forget(20).Broken());
 
     [Fact]
-    public void Finds_an_excluded_due_time_that_was_skipped_for_something_else() =>
+    public void Reports_an_excluded_due_time_skipped_for_another_reason() =>
         Assert.Equal(["excluded"], Excluding().Forget(20).Accounted(20, "Skipped", "misfire: skip").Broken());
 
     [Fact]
-    public void Finds_a_skip_for_a_calendar_that_does_not_exclude() =>
+    public void Reports_a_calendar_skip_of_a_due_time_that_is_not_excluded() =>
         Assert.Equal(["excluded"], Excluding().Forget(20).Accounted(20, "Skipped", "calendar 'freeze': its window").Forget(30).Accounted(30, "Skipped", "calendar 'freeze': its window").Broken());
 
     [Fact]
-    public void Lets_a_job_start_by_its_jitter() => Assert.Empty(Jittered().Forget(20).Ran(20, 24, 25).StartsAt(20, 24).Broken());
+    public void Accepts_a_start_at_the_jittered_time() => Assert.Empty(Jittered().Forget(20).Ran(20, 24, 25).StartsAt(20, 24).Broken());
 
     [Fact]
-    public void Finds_a_start_before_that_of_the_jitter() => Assert.Equal(["jitter"], Jittered().Forget(20).Ran(20, 21, 25).StartsAt(20, 24).Broken());
+    public void Reports_a_start_before_the_jittered_time() => Assert.Equal(["jitter"], Jittered().Forget(20).Ran(20, 21, 25).StartsAt(20, 24).Broken());
 
     [Fact]
-    public void Finds_a_start_outside_of_the_window() => Assert.Equal(["jitter"], Jittered().Forget(20).Ran(20, 25, 26).StartsAt(20, 25).Broken());
+    public void Reports_a_start_outside_the_jitter_window() => Assert.Equal(["jitter"], Jittered().Forget(20).Ran(20, 25, 26).StartsAt(20, 25).Broken());
 
     private static Story Excluding() => Story.Clean(j => j with { Exclusion = From20To25 });
 

@@ -5,24 +5,24 @@ namespace Dcron.Chaos.Tests.Checker;
 public sealed class FollowRulesSpec
 {
     [Fact]
-    public void Finds_nothing_where_each_end_is_followed() => Assert.Empty(Ended("Succeeded").Followed(new After("j")).Ran(10, 12, 13).Ran(20, 22, 23).Ran(30, 32, 33).Broken());
+    public void Accepts_a_dependent_run_after_every_upstream_result() => Assert.Empty(Ended("Succeeded").Followed(new After("j")).Ran(10, 12, 13).Ran(20, 22, 23).Ran(30, 32, 33).Broken());
 
     [Fact]
-    public void Finds_an_end_that_nothing_followed() => Assert.Equal(["follow"], Ended("Succeeded").Followed(new After("j")).Ran(10, 12, 13).Ran(30, 32, 33).Broken());
+    public void Reports_an_upstream_result_without_a_dependent_run() => Assert.Equal(["follow"], Ended("Succeeded").Followed(new After("j")).Ran(10, 12, 13).Ran(30, 32, 33).Broken());
 
     [Fact]
-    public void Takes_a_skip_with_a_reason_for_an_answer() =>
+    public void Accepts_a_dependent_run_that_was_skipped_with_a_reason() =>
         Assert.Empty(Ended("Succeeded").Followed(new After("j")).Ran(10, 12, 13).Accounted(20, "Skipped", "overlap").Ran(30, 32, 33).Broken());
 
     [Fact]
-    public void Finds_a_follower_that_ran_twice() =>
+    public void Reports_a_dependent_job_that_ran_twice() =>
         Assert.Equal(["twice"], Ended("Succeeded").Followed(new After("j")).Ran(10, 12, 13).Ran(20, 22, 23).Ran(20, 24, 25, node: "b").Ran(30, 32, 33).Broken());
 
     [Theory]
     [InlineData("success", "Failed")]
     [InlineData("failure", "Succeeded")]
     [InlineData("failure", "Cancelled")]
-    public void Finds_a_start_after_an_end_of_another_kind(string on, string outcome) =>
+    public void Reports_a_start_after_a_non_matching_upstream_outcome(string on, string outcome) =>
         Assert.Equal(["follow"], OnlyOne(outcome).Followed(new After("j", On: on)).Ran(20, 22, 23).Broken());
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class FollowRulesSpec
     [InlineData("failure", "TimedOut")]
     [InlineData("failure", "Lost")]
     [InlineData("done", "Cancelled")]
-    public void Knows_which_end_is_followed(string on, string outcome)
+    public void Requires_a_dependent_run_after_a_matching_upstream_outcome(string on, string outcome)
     {
         Assert.Empty(OnlyOne(outcome).Followed(new After("j", On: on)).Ran(20, 22, 23).Broken());
         Assert.Equal(["follow"], OnlyOne(outcome).Followed(new After("j", On: on)).Broken());
@@ -39,7 +39,7 @@ public sealed class FollowRulesSpec
 
     // The upstream job's node was downed during the run, so the run was Lost, which is a failure. The node's late result then replaced that in the history.
     [Fact]
-    public void Lets_a_follower_go_by_what_was_known_of_a_node_that_was_thrown_out()
+    public void Allows_a_failure_trigger_when_the_upstream_run_was_temporarily_Lost()
     {
         Assert.Empty(OnlyOne("Succeeded").Died(29).Followed(new After("j", On: "failure")).Ran(20, 26, 27, node: "b").Broken());
         Assert.Equal(["follow"], OnlyOne("Succeeded").Died(29, "c").Followed(new After("j", On: "failure")).Ran(20, 26, 27, node: "b").Broken());
@@ -47,27 +47,27 @@ public sealed class FollowRulesSpec
     }
 
     [Fact]
-    public void Asks_for_nothing_while_one_of_two_has_not_ended() => Assert.Empty(OnlyOne("Succeeded").Followed(new After("j", "k")).Broken());
+    public void Requires_no_run_while_one_of_two_upstream_jobs_is_unfinished() => Assert.Empty(OnlyOne("Succeeded").Followed(new After("j", "k")).Broken());
 
     [Fact]
-    public void Finds_a_start_while_one_of_two_has_not_ended() =>
+    public void Reports_a_start_while_one_of_two_upstream_jobs_is_unfinished() =>
         Assert.Equal(["follow"], OnlyOne("Succeeded").Followed(new After("j", "k")).Ran(20, 22, 23).Broken());
 
     [Fact]
-    public void Finds_two_ends_that_nothing_followed() => Assert.Equal(["follow"], Two("Succeeded", "Succeeded").Followed(new After("j", "k")).Broken());
+    public void Reports_a_missing_run_after_both_upstream_jobs_succeeded() => Assert.Equal(["follow"], Two("Succeeded", "Succeeded").Followed(new After("j", "k")).Broken());
 
     [Fact]
-    public void Lets_one_of_two_be_enough() => Assert.Empty(Two("Failed", "Succeeded").Followed(new After("j", "k", All: false)).Ran(20, 22, 23).Broken());
+    public void An_any_join_accepts_a_run_after_one_upstream_success() => Assert.Empty(Two("Failed", "Succeeded").Followed(new After("j", "k", All: false)).Ran(20, 22, 23).Broken());
 
     [Fact]
-    public void Finds_one_of_two_that_nothing_followed() => Assert.Equal(["follow"], Two("Failed", "Succeeded").Followed(new After("j", "k", All: false)).Broken());
+    public void An_any_join_reports_a_missing_run_after_one_upstream_success() => Assert.Equal(["follow"], Two("Failed", "Succeeded").Followed(new After("j", "k", All: false)).Broken());
 
     [Fact]
-    public void Knows_a_run_by_hand_by_its_suffix() =>
+    public void Reports_a_missing_dependent_run_after_a_manual_upstream_run() =>
         Assert.Equal(["follow"], OnlyOne("Failed").Ran(25, 25, 26, suffix: "m1").Asked(Requests.Run("m1", 25)).Followed(new After("j")).Broken());
 
     [Fact]
-    public void Asks_for_an_account_of_each_of_two_that_end_for_one_second()
+    public void Requires_a_dependent_result_for_each_upstream_run_in_the_same_second()
     {
         Story RunByHand() => OnlyOne("Succeeded").Ran(20, 20, 21, node: "b", suffix: "m1").Asked(Requests.Run("m1", 20)).Followed(new After("j")).Ran(20, 22, 23);
 

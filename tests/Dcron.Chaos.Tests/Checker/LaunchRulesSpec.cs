@@ -3,57 +3,57 @@ namespace Dcron.Chaos.Tests.Checker;
 public sealed class LaunchRulesSpec
 {
     [Fact]
-    public void Finds_nothing_in_a_clean_run() => Assert.Empty(Story.Clean().Broken());
+    public void Reports_nothing_for_a_clean_run() => Assert.Empty(Story.Clean().Broken());
 
     [Fact]
-    public void Finds_an_attempt_that_started_twice() =>
+    public void Reports_an_attempt_that_started_twice() =>
         Assert.Equal(["twice"], Story.Clean().Started(20, 20.3, 21).Broken());
 
     [Fact]
-    public void Finds_an_attempt_that_started_twice_also_where_a_job_may_run_again() =>
+    public void Reports_an_attempt_that_started_twice_even_for_an_at_least_once_job() =>
         Assert.Equal(["twice"], Story.Clean(j => j with { Reruns = true }).Started(20, 20.3, 21).Broken());
 
     [Fact]
-    public void Finds_a_second_node_for_an_execution_that_is_for_one() =>
+    public void Reports_a_single_node_execution_that_ran_on_two_nodes() =>
         Assert.Equal(["twice"], Story.Clean().Ran(20, 20.3, 21, node: "b").Broken());
 
     [Fact]
-    public void Lets_an_execution_for_two_nodes_run_on_two() =>
+    public void Allows_a_two_node_execution_to_run_on_two_nodes() =>
         Assert.Empty(Story.Clean(j => j with { Nodes = 2 }).Ran(20, 20, 21, node: "b").Broken());
 
     [Fact]
-    public void Finds_a_third_node_for_an_execution_that_is_for_two() =>
+    public void Reports_a_two_node_execution_that_ran_on_three_nodes() =>
         Assert.Equal(["twice"], Story.Clean(j => j with { Nodes = 2 }).Ran(20, 20, 21, node: "b").Ran(20, 20, 21, node: "c").Broken());
 
     [Fact]
-    public void Lets_an_execution_for_all_nodes_run_on_each() =>
+    public void Allows_an_all_nodes_execution_to_run_on_every_node() =>
         Assert.Empty(Story.Clean(j => j with { Nodes = null }).Ran(20, 20, 21, node: "b").Ran(20, 20, 21, node: "c").Broken());
 
     [Fact]
-    public void Lets_a_retry_follow_a_failure() =>
+    public void Allows_a_retry_after_a_failure() =>
         Assert.Empty(Story.Clean(j => j with { Attempts = 2 }).Forget(20).Ran(20, 20, 21, outcome: "Failed").Ran(20, 22, 23, attempt: 2).Broken());
 
     [Fact]
-    public void Finds_a_retry_that_followed_no_failure() =>
+    public void Reports_a_retry_without_a_preceding_failure() =>
         Assert.Equal(["twice"], Story.Clean(j => j with { Attempts = 2 }).Ran(20, 23, 24, attempt: 2).Broken());
 
     [Fact]
-    public void Finds_a_retry_that_began_before_the_failure() =>
+    public void Reports_a_retry_that_began_before_the_failure() =>
         Assert.Equal(["twice"], Story.Clean(j => j with { Attempts = 2 }).Forget(20).Ran(20, 20, 27, outcome: "Failed").Ran(20, 22, 23, attempt: 2).Broken());
 
     [Fact]
-    public void Finds_a_second_run_of_what_was_lost_where_a_job_runs_at_most_once() =>
+    public void Reports_a_rerun_of_a_lost_attempt_for_an_at_most_once_job() =>
         Assert.Equal(["twice"], Story.Clean().Forget(20).Ran(20, 20, 21, outcome: "Lost").Ran(20, 27, 28, node: "b", attempt: 2).Broken());
 
     [Fact]
-    public void Lets_what_was_lost_run_again_where_a_job_says_so() =>
+    public void Allows_a_rerun_of_a_lost_attempt_for_an_at_least_once_job() =>
         Assert.Empty(Story.Clean(j => j with { Reruns = true }).Forget(20).Ran(20, 20, 21, outcome: "Lost").Ran(20, 27, 28, node: "b", attempt: 2).Broken());
 
     [Fact]
-    public void Finds_an_early_start() =>
+    public void Reports_an_early_start() =>
         Assert.Equal(["early"], Story.Clean().Forget(20).Ran(20, 19.9, 21).Broken());
 
     [Fact]
-    public void Lets_a_node_whose_clock_is_ahead_start_early_by_as_much() =>
+    public void Allows_an_early_start_within_the_clock_offset_of_the_node() =>
         Assert.Empty(Story.Clean().Forget(20).Ran(20, 19.3, 21).Shifted(15, 25, 0.8).Broken());
 }

@@ -12,7 +12,7 @@ public sealed class StormFiguresSpec
     [InlineData("a", "b", nameof(Way.OnLiving))]
     [InlineData("b", "b", nameof(Way.Moved))]
     [InlineData("a", "a", nameof(Way.OnStruck))]
-    public void Tells_a_nodes_own_work_from_what_it_took_over(string handedTo, string struck, string way)
+    public void Classifies_a_launch_by_the_faults_on_its_nodes(string handedTo, string struck, string way)
     {
         var evidence = Clean().Forget(30).Ran(30, 34, 35).Evidence() with
         {
@@ -28,7 +28,7 @@ public sealed class StormFiguresSpec
     [Theory]
     [InlineData(28, true)]
     [InlineData(33, false)]
-    public void What_waited_for_the_end_of_a_pause_is_not_late(int resumed, bool isLate)
+    public void A_launch_delayed_by_a_pause_is_not_late(int resumed, bool isLate)
     {
         var evidence = Clean().Forget(30).Ran(30, 34, 35).Evidence() with
         {
@@ -49,7 +49,7 @@ public sealed class StormFiguresSpec
     [InlineData("cut", "a", true, nameof(LossCause.TakenOut))]
     [InlineData("kill", "a", false, nameof(LossCause.InDoubt))]
     [InlineData("kill", "b", true, nameof(LossCause.NoFault))]
-    public void Tells_why_work_was_lost(string fault, string struck, bool hadStarted, string cause, double? endedAt = null)
+    public void Classifies_the_cause_of_a_lost_attempt(string fault, string struck, bool hadStarted, string cause, double? endedAt = null)
     {
         var story = Clean().Forget(30).Recorded(30, "Lost", from: null, to: 34);
         if (hadStarted) story.Started(30, 30, endedAt);

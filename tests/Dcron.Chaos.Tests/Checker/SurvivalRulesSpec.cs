@@ -21,7 +21,7 @@ public sealed class SurvivalRulesSpec
     [InlineData("kill")]
     [InlineData("restart")]
     [InlineData("cut")]
-    public void Finds_a_command_that_was_lost_with_the_process(string fault) => Assert.Equal(["survival"], Broken(Struck(Adopting(Lost()), fault, 12)));
+    public void Reports_a_command_that_was_lost_with_the_node_process(string fault) => Assert.Equal(["survival"], Broken(Struck(Adopting(Lost()), fault, 12)));
 
     [Theory]
     [InlineData("crash")]
@@ -33,7 +33,7 @@ public sealed class SurvivalRulesSpec
     [InlineData("a", 5)]
     [InlineData("a", 22)]
     [InlineData("b", 14)]
-    public void A_machine_loss_at_another_time_or_node_is_no_excuse(string node, int at) =>
+    public void Reports_a_loss_despite_a_machine_crash_at_another_time_or_node(string node, int at) =>
         Assert.Equal(["survival"], Broken(Struck(Adopting(Lost()), "crash", at, node)));
 
     [Fact]
@@ -47,26 +47,26 @@ public sealed class SurvivalRulesSpec
     }
 
     [Fact]
-    public void Accepts_a_loss_without_adopt() => Assert.Empty(Lost().Broken());
+    public void Accepts_a_loss_when_adoption_is_disabled() => Assert.Empty(Lost().Broken());
 
     [Fact]
     public void Accepts_the_loss_of_an_attempt_that_never_started() =>
         Assert.Empty(Broken(Adopting(Interrupted().Recorded(10, "Lost", from: null, to: 16).Accounted(10, "Lost"))));
 
     [Fact]
-    public void Finds_a_result_that_was_lost_after_the_command_had_exited() =>
+    public void Reports_a_result_that_was_lost_after_the_command_had_exited() =>
         Assert.Equal(["survival"], Broken(Adopting(Interrupted().Ran(10, 10, 11.9).ForgetRecord(10).Recorded(10, "Lost", 10, 16))));
 
     [Theory]
     [InlineData("Failed")]
     [InlineData("TimedOut")]
-    public void Finds_a_wrong_outcome(string outcome) => Assert.Equal(["survival"], Broken(Adopting(Interrupted().Ran(10, 10, 18, outcome: outcome))));
+    public void Reports_a_wrong_outcome(string outcome) => Assert.Equal(["survival"], Broken(Adopting(Interrupted().Ran(10, 10, 18, outcome: outcome))));
 
     [Theory]
     [InlineData(3, true)]
     [InlineData(137, false)]
     [InlineData(null, false)]
-    public void Compares_the_exit_code(int? recorded, bool isTrue)
+    public void Reports_a_wrong_exit_code(int? recorded, bool isTrue)
     {
         var evidence = Adopting(Interrupted(j => j with { Ending = Ending.Fails }).Ran(10, 10, 18, outcome: "Failed"));
         var history = evidence.History.Select(e => e with { Attempts = [e.Attempts[0] with { ExitCode = recorded }] });
@@ -75,13 +75,13 @@ public sealed class SurvivalRulesSpec
     }
 
     [Fact]
-    public void Finds_a_command_that_died_with_its_node() =>
+    public void Reports_a_command_that_died_with_its_node() =>
         Assert.Equal(["survival"], Broken(Adopting(Unfinished("Failed", j => j with { Ending = Ending.Fails }))));
 
     [Theory]
     [InlineData("Cancelled")]
     [InlineData("TimedOut")]
-    public void A_command_that_was_ended_on_purpose_keeps_its_first_line(string outcome)
+    public void A_cancelled_or_timed_out_command_must_keep_its_first_output_line(string outcome)
     {
         var story = Unfinished(outcome, j => j with { Timeout = TimeSpan.FromSeconds(6) });
 
@@ -94,7 +94,7 @@ public sealed class SurvivalRulesSpec
     [InlineData("{0}")]
     [InlineData("{1}")]
     [InlineData("{0}{0}{1}")]
-    public void Finds_missing_and_repeated_output(string format) =>
+    public void Reports_missing_and_repeated_output(string format) =>
         Assert.Equal(["survival"], Broken(Adopting(Interrupted().Ran(10, 10, 18), (first, last) => string.Format(format, first, last))));
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class SurvivalRulesSpec
         Assert.Equal(["limit"], Broken(Adopting(Interrupted(j => j with { Pool = new Pool("p", 1) }).Ran(10, 10, 21))));
 
     [Fact]
-    public void A_surviving_command_starts_no_follower_on_failure()
+    public void A_surviving_command_must_not_trigger_an_on_failure_dependent_job()
     {
         var story = Interrupted().Ran(10, 10, 18).Followed(new After("j", On: "failure")).Ran(10, 13, 14, node: "b");
 

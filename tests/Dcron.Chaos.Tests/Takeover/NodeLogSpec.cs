@@ -7,13 +7,13 @@ public sealed class NodeLogSpec
     private static readonly DateTimeOffset Noon = Local(24, 12, 0, 0);
 
     [Fact]
-    public void Reads_time_and_text_and_passes_over_the_lines_of_an_exception() =>
+    public void Parses_time_and_text_and_skips_stack_trace_lines() =>
         Assert.Equal(
             [new LogLine(Local(24, 11, 59, 58, 250), "a", "INF Term 3 began on node a.")],
             NodeLog.Parse("a", ["11:59:58.250 INF Term 3 began on node a.", "   at Dcron.Node.Program.Main()", ""], Noon));
 
     [Fact]
-    public void Gives_each_line_the_day_that_is_near()
+    public void Assigns_each_line_the_nearest_date()
     {
         var lines = NodeLog.Parse("a", ["23:59:59.000 INF before midnight", "00:00:05.000 INF after it"], Local(25, 0, 0, 1)).ToList();
 
@@ -21,7 +21,7 @@ public sealed class NodeLogSpec
     }
 
     [Fact]
-    public void Finds_the_first_term_after_the_fault_that_is_higher()
+    public void Finds_the_first_higher_term_after_the_fault()
     {
         string[] lines =
         [

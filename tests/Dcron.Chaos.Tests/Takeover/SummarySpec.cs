@@ -5,7 +5,7 @@ namespace Dcron.Chaos.Tests.Takeover;
 public sealed class SummarySpec
 {
     [Fact]
-    public void Gives_the_median_and_the_worst_over_the_rounds()
+    public void Reports_the_median_and_worst_value_across_rounds()
     {
         var figure = FigureOf("until the new term began", Scene.Clean().Result(newTerm: 0.8), Scene.Clean().Result(newTerm: 1.6), Scene.Clean().Result(newTerm: 0.9));
 
@@ -14,26 +14,26 @@ public sealed class SummarySpec
     }
 
     [Fact]
-    public void Takes_the_mean_of_the_two_in_the_middle() =>
+    public void The_median_of_an_even_count_averages_the_middle_values() =>
         Assert.Equal(0.75, FigureOf("until the new term began", Scene.Clean().Result(newTerm: 0.5), Scene.Clean().Result(newTerm: 1)).Median);
 
     [Fact]
-    public void Leaves_out_what_no_round_has() =>
+    public void Omits_metrics_that_no_round_measured() =>
         Assert.DoesNotContain(Summary.Of([Scene.Clean().Result()])[0].Figures, f => f.Name.StartsWith("armed on", StringComparison.Ordinal) || f.Name.StartsWith("until", StringComparison.Ordinal));
 
     [Fact]
-    public void Compares_what_was_armed_elsewhere_with_the_steady_time_of_its_round() =>
+    public void Compares_lateness_on_other_nodes_with_the_steady_state_of_the_round() =>
         Assert.Equal(30, FigureOf("armed on other nodes: p99 above steady", Scene.Clean().Late(22, 40).Armed(22, "b").Result()).Worst);
 
     [Fact]
-    public void Promises_times_after_a_kill_only()
+    public void Applies_time_limits_only_to_kill_faults()
     {
         Assert.Equal(2000, FigureOf("not armed: most", Scene.Clean().Result()).Limit);
         Assert.Null(FigureOf("not armed: most", Scene.Clean().Result("cut")).Limit);
     }
 
     [Fact]
-    public void Counts_what_became_of_the_due_times()
+    public void Counts_the_outcomes_of_due_times()
     {
         var summary = Summary.Of([Scene.Clean().DidNotRun(21, "Lost").Told(22, "Lost").DidNotRun(23, "Skipped").DidNotRun(24).Ran(25, 900).Result("cut")])[0];
 
@@ -42,7 +42,7 @@ public sealed class SummarySpec
     }
 
     [Fact]
-    public void Lists_the_faults_in_their_order() =>
+    public void Lists_faults_in_their_declared_order() =>
         Assert.Equal(["kill", "term", "stop 25 s"], Summary.Of([Scene.Clean().Result("stop 25 s"), Scene.Clean().Result("kill"), Scene.Clean().Result("term")]).Select(s => s.Strike.Name));
 
     private static Figure FigureOf(string name, params RoundResult[] rounds) => Summary.Of(rounds).Single().Figures.Single(f => f.Name == name);

@@ -5,23 +5,23 @@ namespace Dcron.Chaos.Tests.Workload;
 public sealed class MixSpec
 {
     [Fact]
-    public void Draws_the_same_jobs_from_the_same_seed() => Assert.Equal(Mix.Draw(50, 7), Mix.Draw(50, 7));
+    public void The_same_seed_generates_the_same_jobs() => Assert.Equal(Mix.Draw(50, 7), Mix.Draw(50, 7));
 
     [Fact]
-    public void Has_every_kind_among_three_hundred_jobs() =>
+    public void Three_hundred_jobs_include_every_job_type() =>
         Assert.Equal(36, Mix.Draw(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
 
     [Theory]
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(4711)]
-    public void Launches_some_twenty_five_times_a_second(int seed) =>
+    public void Three_hundred_jobs_launch_about_25_times_per_second(int seed) =>
         Assert.InRange(Mix.Draw(300, seed).Where(j => j.Beat is not null).Sum(j => (j.Nodes ?? 5.0) / j.Beat!.Period), 18, 32);
 
     [Theory]
     [InlineData(20)]
     [InlineData(301)]
-    public void Draws_no_job_without_its_parents(int count)
+    public void Every_generated_dependent_job_has_its_upstream_jobs(int count)
     {
         var jobs = Mix.Draw(count, 7);
 
@@ -30,7 +30,7 @@ public sealed class MixSpec
     }
 
     [Fact]
-    public void A_storm_of_sixty_jobs_has_long_commands_that_forbid_overlap_retry_and_depend_on_others()
+    public void Sixty_jobs_include_long_commands_with_overlap_policies_retries_and_dependencies()
     {
         var jobs = Mix.Draw(60, 7).Where(j => j.Work >= TimeSpan.FromSeconds(8) && j.Timeout is null).ToList();
 
@@ -40,7 +40,7 @@ public sealed class MixSpec
     }
 
     [Fact]
-    public void Lets_parents_of_one_job_share_their_due_times()
+    public void Upstream_jobs_of_a_join_share_a_schedule()
     {
         var jobs = Mix.Draw(300, 7).ToDictionary(j => j.Name);
         var joined = jobs.Values.Where(j => j.After?.Second is not null).ToList();
@@ -54,14 +54,14 @@ public sealed class MixSpec
     [InlineData(59, true)]
     [InlineData(60, false)]
     [InlineData(120, true)]
-    public void Knows_what_a_calendar_excludes(int second, bool excluded) =>
+    public void Computes_which_times_a_calendar_excludes(int second, bool excluded) =>
         Assert.Equal(excluded, Exclusion.EverySecondMinute.Covers(new DateTimeOffset(2026, 11, 24, 8, 0, 0, TimeSpan.Zero).AddSeconds(second)));
 
     [Theory]
     [InlineData(1, 0)]
     [InlineData(10, 3)]
     [InlineData(60, 59)]
-    public void Counts_the_due_times_of_a_beat(int period, int offset)
+    public void Computes_the_due_times_of_a_periodic_schedule(int period, int offset)
     {
         var from = new DateTimeOffset(2026, 11, 24, 8, 0, 0, TimeSpan.Zero);
         var due = new Beat(period, offset).Between(from.AddSeconds(-1), from.AddMinutes(2)).ToList();
@@ -72,7 +72,7 @@ public sealed class MixSpec
     }
 
     [Fact]
-    public void Reads_the_line_that_work_writes()
+    public void Parses_a_ledger_line()
     {
         var boot = new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
         var line = LedgerLine.Parse("minutely-3.20261124T080000Z e2 1 4 815 start 360001 3600.05", boot);
