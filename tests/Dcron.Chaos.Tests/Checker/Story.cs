@@ -53,7 +53,7 @@ internal sealed class Story
     public Story Put(double at, bool acknowledged = true, int? edition = null)
     {
         job = jobs[job.Name] = job with { Edition = edition ?? job.Edition };
-        return Call(CallKind.Put, at, acknowledged) is var call ? Replace(call with { Definition = job }) : this;
+        return Replace(Call(CallKind.Put, at, acknowledged) with { Definition = job });
     }
 
     public Story Asked(CallKind kind, double at, bool acknowledged = true, string? execution = null, params string[] unreached) =>

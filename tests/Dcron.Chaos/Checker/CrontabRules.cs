@@ -15,12 +15,16 @@ internal static class CrontabRules
         var ended = history.Where(execution => execution.Outcome is not (null or "Skipped")).Select(execution => execution.Id).ToHashSet();
         ended.UnionWith(runs.GroupBy(run => run.Job).SelectMany(ofJob => ofJob.SkipLast(RunsInHistory)).Select(run => run.Execution));
         return from starts in runs.GroupBy(run => run.Execution)
-               let first = starts.First()
-               let fault = starts.Count() > 1 ? $"started on {string.Join(" and ", starts.Select(run => run.Node))}"
-                   : first.File != first.Node ? $"ran on {first.Node} from the file of {first.File}"
-                   : !ended.Contains(first.Execution) ? $"ran on {first.Node}, but the history does not say so"
-                   : null
-               where fault is not null
-               select new Violation("crontab", first.Job, at, $"{first.Execution} {fault}");
+            let first = starts.First()
+            let fault = FindFault(starts, first)
+            where fault is not null
+            select new Violation("crontab", first.Job, at, $"{first.Execution} {fault}");
+
+        string? FindFault(IEnumerable<LineRun> attempts, LineRun earliest)
+        {
+            if (attempts.Count() > 1) return $"started on {string.Join(" and ", attempts.Select(run => run.Node))}";
+            if (earliest.File != earliest.Node) return $"ran on {earliest.Node} from the file of {earliest.File}";
+            return ended.Contains(earliest.Execution) ? null : $"ran on {earliest.Node}, but the history does not say so";
+        }
     }
 }
