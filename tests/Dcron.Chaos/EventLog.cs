@@ -1,12 +1,12 @@
 namespace Dcron.Chaos;
 
-/// <summary>A file of dated lines, which can be read back by time: what the nemesis did, or what the client asked.</summary>
+/// <summary>A timestamped log of injected faults or client requests, which can be queried by time.</summary>
 internal sealed class EventLog : IDisposable
 {
     private readonly List<(DateTimeOffset At, string Text)> lines = [];
     private readonly StreamWriter? file;
 
-    /// <param name="path">Null: in memory only.</param>
+    /// <param name="path">Null to keep the log in memory only.</param>
     public EventLog(string? path = null) => file = path is null ? null : new StreamWriter(path) { AutoFlush = true };
 
     public void Note(string text)

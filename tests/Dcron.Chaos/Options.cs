@@ -1,6 +1,6 @@
 namespace Dcron.Chaos;
 
-/// <summary>What the command line asks for.</summary>
+/// <summary>Command-line options of a chaos run.</summary>
 internal sealed record Options
 {
     public const string Usage = """
@@ -32,12 +32,12 @@ internal sealed record Options
 
     public int Jobs { get; init; } = 300;
 
-    /// <summary>Null: every fault that this machine allows.</summary>
+    /// <summary>The faults to inject, or null for every fault that this machine supports.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
     public bool Together { get; init; }
 
-    /// <summary>Fault upon fault, and nothing that is held down.</summary>
+    /// <summary>Faults overlap, and ended processes restart immediately.</summary>
     public bool Storm { get; init; }
 
     public bool Loopback { get; init; }
@@ -58,7 +58,7 @@ internal sealed record Options
         + $"{(Together ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(Open ? " --open" : "")}"
         + (Crontabs ? "" : " --no-crontabs");
 
-    /// <exception cref="FormatException">An option is unknown, or has no acceptable value; the message names it.</exception>
+    /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the option.</exception>
     public static Options Parse(IReadOnlyList<string> arguments, IReadOnlyList<string> faults)
     {
         var options = new Options();

@@ -61,7 +61,7 @@ catch (ChaosException e)
 }
 catch (Exception e)
 {
-    // Caught so that the run is tidied up: what nobody catches ends the process at once.
+    // An unhandled exception would end the process without cleaning up the run.
     Console.Error.WriteLine($"chaos could not run, by a fault of its own: {e}\nlogs: {run.Folder}");
     return 2;
 }

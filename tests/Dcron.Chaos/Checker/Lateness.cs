@@ -3,15 +3,15 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>How late scheduled first attempts started, in milliseconds: told, and no violation by itself.</summary>
+/// <summary>How late the first attempts of scheduled runs started, in milliseconds. This is reported, but is not a violation.</summary>
 internal sealed record Lateness(int Count, double Median, double P99, double Max)
 {
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(15);
 
-    /// <summary>As dcron.scheduler.arm-ahead.</summary>
+    /// <summary>The default of dcron.scheduler.arm-ahead.</summary>
     public static readonly TimeSpan ArmedAhead = TimeSpan.FromSeconds(15);
 
-    /// <summary>Of those that were due while a fault was at work or shortly after, and of the others.</summary>
+    /// <summary>Measures lateness separately for the steady state and for due times during or shortly after a fault.</summary>
     public static (Lateness Steady, Lateness InFaults) Of(Evidence evidence)
     {
         var disturbed = OnTime(evidence).ToLookup(
@@ -19,7 +19,7 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
         return (Of([.. disturbed[false].Order()]), Of([.. disturbed[true].Order()]));
     }
 
-    /// <summary>Each launch, with what had happened to its nodes since it could be handed out.</summary>
+    /// <summary>Returns each launch, classified by the faults on its nodes since it could first be armed.</summary>
     public static IReadOnlyList<Launch> Launches(Evidence evidence) =>
         [.. OnTime(evidence).Select(start => new Launch(start, MillisecondsLate(evidence, start), WayOf(evidence, start)))];
 
@@ -28,7 +28,7 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
     private static Way WayOf(Evidence evidence, LedgerLine start)
     {
         if (!Lived(start.Node)) return Way.OnStruck;
-        // What runs on all nodes never moves.
+        // A job that runs on all nodes never moves to another node.
         var handedTo = evidence.Handouts[start.Execution].ToList();
         var wasHere = evidence.Jobs[start.Job].Nodes is null && handedTo.Contains(start.Node);
         return wasHere || handedTo.TrueForAll(Lived) ? Way.OnLiving : Way.Moved;
@@ -45,13 +45,13 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
     private static double MillisecondsLate(Evidence evidence, LedgerLine start) =>
         (start.Born - evidence.StartTimes.GetValueOrDefault((start.Job, start.Due), start.Due)).TotalMilliseconds;
 
-    // Those that may have to wait for a slot or for their turn are not late, nor are those whose start is not known.
+    // Excludes starts that may wait for a slot, a previous run or a resume, and those whose jittered start time is unknown.
     private static bool IsOnTime(Evidence evidence, LedgerLine start) =>
         evidence.Jobs[start.Job] is { Pool: null, Overlap: not "queue" } job
         && (job.Jitter == TimeSpan.Zero || evidence.StartTimes.ContainsKey((start.Job, start.Due)))
         && !WasPaused(evidence.Calls.Where(call => call.Changes && call.Concerns(job)), start);
 
-    // Then it starts when it is resumed.
+    // A run that became due during a pause starts when the job is resumed.
     private static bool WasPaused(IEnumerable<ClientCall> calls, LedgerLine start) =>
         calls.Where(call => call is { Acknowledged: true, Kind: not CallKind.Put } && call.Sent < start.Due).GroupBy(call => (call.Job, call.Team))
             .Any(alike => alike.MaxBy(call => call.Sent)!.Kind is CallKind.Pause or CallKind.PauseMany)
@@ -59,7 +59,7 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
 
     public override string ToString() => Count == 0 ? "none" : $"{Count} launches, p50 {Median:0} ms, p99 {P99:0} ms, most {Max:0} ms";
 
-    /// <param name="sorted">Ascending.</param>
+    /// <param name="sorted">Milliseconds of lateness, in ascending order.</param>
     public static Lateness Of(IReadOnlyList<double> sorted) =>
         sorted.Count == 0 ? new(0, 0, 0, 0) : new(sorted.Count, sorted[sorted.Count / 2], sorted[(int)(sorted.Count * 0.99)], sorted[^1]);
 }
@@ -68,12 +68,12 @@ internal sealed record Launch(LedgerLine Start, double MillisecondsLate, Way Way
 
 internal enum Way
 {
-    /// <summary>Nothing had struck a node that it was handed to.</summary>
+    /// <summary>No fault affected the nodes on which it was armed.</summary>
     OnLiving,
 
-    /// <summary>It ran on a node that lived, and had been handed to one that was struck.</summary>
+    /// <summary>It was armed on a faulted node, and ran on a healthy one.</summary>
     Moved,
 
-    /// <summary>It ran on a node that was struck.</summary>
+    /// <summary>It ran on a faulted node.</summary>
     OnStruck,
 }

@@ -2,15 +2,12 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What the ledger alone must keep: nothing twice, nothing early.</summary>
+/// <summary>Checks the ledger for duplicate and early starts.</summary>
 internal static class LaunchRules
 {
     private static readonly TimeSpan ClockSlack = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// No attempt starts twice. A job that runs at most once also has no more first attempts than nodes it asks for, and each further one
-    /// follows an attempt that failed.
-    /// </summary>
+    /// <summary>No attempt may start twice. An at-most-once job also must not have more first attempts than its node count, and each retry must follow a failed attempt.</summary>
     public static IEnumerable<Violation> StartedTwice(CaseFile file)
     {
         foreach (var execution in file.StartsOf)
@@ -28,7 +25,7 @@ internal static class LaunchRules
         }
     }
 
-    /// <summary>Nothing starts before it is due.</summary>
+    /// <summary>No attempt may start before its due time.</summary>
     public static IEnumerable<Violation> TooEarly(CaseFile file) =>
         from start in file.Starts
         where start.Born < start.Due - Verdict.Grain - file.ShiftOf(start.Node, start.Born)

@@ -2,10 +2,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>The attempts that Dcron calls Lost, by what ledger and nemesis know of them: told, and no violation by itself.</summary>
+/// <summary>Classifies Lost attempts by cause, using the ledger and the injected faults. Losses are reported, but are not violations.</summary>
 internal static class Losses
 {
-    // An end is heard of a moment after it was.
+    // Dcron learns of a node's failure shortly after it happens.
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
 
     public static IEnumerable<Loss> Of(Evidence evidence)
@@ -39,10 +39,10 @@ internal sealed record Loss(string Execution, RecordedAttempt Attempt, LossCause
 
 internal enum LossCause
 {
-    /// <summary>It ran, and the nemesis killed or restarted only the process of its node.</summary>
+    /// <summary>It started, and a fault killed or restarted only its node's process.</summary>
     Killed,
 
-    /// <summary>It was running when the nemesis killed it with its machine: the ledger has no end line.</summary>
+    /// <summary>It was running when a fault crashed its machine, so the ledger has no end line.</summary>
     MachineLost,
 
     /// <summary>It had ended, but its result was lost with the machine.</summary>
@@ -54,12 +54,12 @@ internal enum LossCause
     /// <inheritdoc cref="Exposure.AwayTooLong"/>
     AwayTooLong,
 
-    /// <summary>It ran on a node that the cluster went on without.</summary>
+    /// <summary>It ran on a node that was downed.</summary>
     TakenOut,
 
-    /// <summary>It never started. Its node could not know that after a crash, even if it was back at once, or did not report it in time.</summary>
+    /// <summary>It never started. Its node could not know that after a crash, even with an immediate restart, or did not report it in time.</summary>
     InDoubt,
 
-    /// <summary>The nemesis had not struck its node.</summary>
+    /// <summary>No fault affected its node.</summary>
     NoFault,
 }

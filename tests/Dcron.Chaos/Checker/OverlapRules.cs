@@ -3,13 +3,13 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What overlap policies and limits must keep.</summary>
+/// <summary>Checks overlap policies and concurrency limits.</summary>
 internal static class OverlapRules
 {
     private const string SkippedForOverlap = "overlap: ";
     private const string LineIsFull = "and no more may wait";
 
-    /// <summary>Executions of a job that forbids overlap do not run at the same time, whether it skips, queues or replaces.</summary>
+    /// <summary>Executions of a job that forbids overlap must not run concurrently, whether its policy is skip, queue or replace.</summary>
     public static IEnumerable<Violation> Overlapped(CaseFile file)
     {
         var mayBeForced = MayBeForced(file);
@@ -19,14 +19,14 @@ internal static class OverlapRules
             for (var i = 1; i < running.Count; i++)
             {
                 var start = running[i].Start;
-                // What ran when its job was deleted goes on, and is none of the job's that has been put under its name since.
+                // A run of a deleted job continues, and does not belong to a new job with the same name.
                 foreach (var other in running.Take(i).Where(o => o.Start.Execution != start.Execution && o.Until > start.Born + Verdict.Grain && !file.WasDeleted(start.Job, o.Start.Born, start.Born)))
                     yield return new Violation("overlap", start.Job, start.Born, $"started while another ran until {other.Until:HH:mm:ss.fff}: {start}; the other: {other.Start}");
             }
         }
     }
 
-    /// <summary>Only a job that says so skips a due time for overlap; one that queues does when too many wait.</summary>
+    /// <summary>A due time may be skipped for overlap only by the skip policy, or by the queue policy when the queue is full.</summary>
     public static IEnumerable<Violation> SkippedInsteadOfQueued(CaseFile file) =>
         from entry in file.Evidence.Accounting
         where entry.Outcome == "Skipped" && entry.Reason.StartsWith(SkippedForOverlap, StringComparison.Ordinal)
@@ -34,7 +34,7 @@ internal static class OverlapRules
         where policy != "skip" && !(policy == "queue" && entry.Reason.EndsWith(LineIsFull, StringComparison.Ordinal))
         select new Violation("queue", entry.Job, entry.Due, $"{entry.Job}, due {entry.Due:HH:mm:ss}, has overlap {policy} and was skipped: {entry.Reason}");
 
-    /// <summary>What the history says was ended, by a kill, by its time or since another took its place, did not go on.</summary>
+    /// <summary>An attempt that is recorded as killed, timed out or replaced must not keep running.</summary>
     public static IEnumerable<Violation> NotEnded(CaseFile file) =>
         from start in file.Starts
         let record = file.Recorded(start)
@@ -43,7 +43,7 @@ internal static class OverlapRules
         where end is not null && end > record.FinishedAt + Verdict.Grain + file.ShiftOf(start.Node, end.Value)
         select new Violation("not ended", start.Job, end.Value, $"{record.Outcome} at {record.FinishedAt:HH:mm:ss.fff} ({record.Reason}), and its work went on until {end:HH:mm:ss.fff}: {start}");
 
-    /// <summary>At no moment do more attempts of a pool run than its limit allows.</summary>
+    /// <summary>A pool must never run more attempts than its limit allows.</summary>
     public static IEnumerable<Violation> OverLimit(CaseFile file)
     {
         foreach (var pool in file.Starts.Where(l => file.Job(l).Pool is not null).GroupBy(l => file.Job(l).Pool!))
@@ -59,7 +59,7 @@ internal static class OverlapRules
         }
     }
 
-    // A run by force overlaps by its nature. Of a run without an answer it is not known which execution it became.
+    // Forced runs may overlap. The execution ID of an unacknowledged run is unknown, so any unidentified manual run of that job may be the forced one.
     private static Func<LedgerLine, bool> MayBeForced(CaseFile file)
     {
         var runs = file.Evidence.Calls.Where(c => c.Kind == CallKind.Run).ToList();

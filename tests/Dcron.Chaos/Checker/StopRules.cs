@@ -2,10 +2,10 @@ using Dcron.Chaos.Operation;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>What a node that is told to stop must not cost.</summary>
+/// <summary>Checks that stopping a node does not record attempts as cancelled.</summary>
 internal static class StopRules
 {
-    /// <summary>Work that ran is cancelled only where a client or its job's overlap policy wanted it to end. What a stopping node cut off is Lost, as after a crash.</summary>
+    /// <summary>A started attempt may be Cancelled only by a client or by its overlap policy. An attempt that a stopping node interrupts is Lost, as after a crash.</summary>
     public static IEnumerable<Violation> CancelledByNobody(CaseFile file)
     {
         var killed = file.Evidence.Calls.Where(c => c is { Kind: CallKind.Kill, Refused: false }).Select(c => c.Execution).ToHashSet();

@@ -22,10 +22,7 @@ internal enum Exposure
     MachineLost,
 }
 
-/// <summary>
-/// Finds the <see cref="Exposure"/> of each command. A node counts as away between two of its launches in the ledger: it can launch only
-/// while it is connected to a scheduler, so this does not rely on what Dcron says about its nodes.
-/// </summary>
+/// <summary>Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so it counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron reports.</summary>
 internal sealed class Survival(CaseFile file)
 {
     /// <summary>The default of dcron.executor.return-grace.</summary>
@@ -45,7 +42,7 @@ internal sealed class Survival(CaseFile file)
     private readonly Dictionary<string, List<DateTimeOffset>> launches =
         file.Starts.GroupBy(l => l.Node).ToDictionary(node => node.Key, node => node.Select(l => l.Born).Order().ToList());
 
-    /// <summary>The commands to which P11 applies.</summary>
+    /// <summary>The commands that guarantee P11 (adoption) covers.</summary>
     public IEnumerable<LedgerLine> Protected => file.Starts.Where(IsProtected);
 
     public bool IsProtected(LedgerLine start) => evidence.ReturnGrace is not null && Of(start) == Exposure.ProcessEnded;
@@ -62,13 +59,13 @@ internal sealed class Survival(CaseFile file)
     /// <summary>Whether the node's process was killed or restarted by a fault, and did not exit by itself.</summary>
     public bool WasKilledOrRestarted(LedgerLine start) => WasStruck(start, Window(start).Until, "kill", "restart");
 
-    /// <summary>The history is written after the scheduler has the result, much later in a store outage. Until then only the shim has the output.</summary>
+    /// <summary>The history is written after the scheduler has the result, and much later during a store outage. Until then, only the shim has the output.</summary>
     public bool MayHaveLostOutput(LedgerLine start) => WasStruck(start, Window(start).Until + ReturnGrace, "crash", "term", "roll");
 
     private bool WasStruck(LedgerLine start, DateTimeOffset until, params string[] kinds) =>
         faults[start.Node].Any(f => f.From <= until && start.Born <= f.To && kinds.Contains(f.Kind));
 
-    // Until the node's first launch after the command was over. All nodes are back at the end of the run.
+    // The window lasts until the node's first launch after the command finished. All nodes are back at the end of the run.
     private (DateTimeOffset Until, TimeSpan LongestAbsence) Window(LedgerLine start)
     {
         var record = file.Recorded(start);

@@ -2,10 +2,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>P11: a running command survives a crash or a restart of its node's process, if the node is back within the return grace.</summary>
+/// <summary>Checks guarantee P11: a running command survives a crash or restart of its node's process, if the node is back within the return grace.</summary>
 internal static class SurvivalRules
 {
-    /// <summary>The command is not Lost, and the history has its true exit code and output.</summary>
+    /// <summary>The command must not be Lost, and the history must have its true exit code and output.</summary>
     public static IEnumerable<Violation> NotSurvived(CaseFile file) =>
         from start in file.Survival.Protected
         let record = file.Recorded(start)
@@ -19,7 +19,7 @@ internal static class SurvivalRules
     {
         var job = file.Job(start);
         if (record.Outcome == "Lost") return $"it is Lost ({record.Reason})";
-        // StopRules and OverlapRules check that somebody wanted it to end, and that it did.
+        // StopRules and OverlapRules check that the termination was requested and took effect.
         if (record.Outcome == "Cancelled" || (record.Outcome == "TimedOut" && job.Timeout is not null)) return null;
         if (file.EndOf(start) is null) return $"it did not run to its end ({record.Outcome}: {record.Reason})";
         var code = job.ExitCodeOf(start);

@@ -4,12 +4,12 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>A time in which it is certain what held for a job: from one answer to the next request.</summary>
-/// <param name="Definition">Null: the job was deleted.</param>
-/// <param name="PausedAlone">By its own name.</param>
-/// <param name="PausedWith">The pauses of many that hold it: a team, or nothing for all jobs.</param>
-/// <param name="Life">Grows with each deletion.</param>
-/// <param name="Unreached">Nodes that an answer up to here named as not reached: they may still start what was armed.</param>
+/// <summary>A period in which a job's state is known for certain: from one response until the next request.</summary>
+/// <param name="Definition">Null if the job was deleted.</param>
+/// <param name="PausedAlone">Whether the job is paused individually.</param>
+/// <param name="PausedWith">The group pauses that apply: team names, or an empty string for a pause of all jobs.</param>
+/// <param name="Life">Incremented each time the job is deleted.</param>
+/// <param name="Unreached">Nodes that any response so far listed as unreached. They may still start armed attempts.</param>
 internal sealed record Span(
     DateTimeOffset From, DateTimeOffset To, ChaosJob? Definition, bool PausedAlone, ImmutableHashSet<string> PausedWith, int Life, ImmutableHashSet<string> Unreached)
 {
@@ -18,15 +18,15 @@ internal sealed record Span(
     public bool Holds(DateTimeOffset at) => From <= at && at <= To;
 }
 
-/// <summary>What held for a job at what time, as far as the answers that the client had tell.</summary>
+/// <summary>Reconstructs a job's state over time from the responses that the client received.</summary>
 internal static class Timeline
 {
-    /// <param name="calls">Those that concern the job.</param>
+    /// <param name="calls">The calls that affect the job.</param>
     public static IReadOnlyList<Span> Of(IEnumerable<ClientCall> calls, DateTimeOffset end)
     {
         var spans = new List<Span>();
         var known = new Span(DateTimeOffset.MinValue, end, Definition: null, PausedAlone: false, [], Life: 0, []);
-        // What is not known since a request about it has no answer: the definition, the pause of the job, a pause of many.
+        // State that an unacknowledged request has left unknown: the definition, the job's pause or a group pause.
         var uncertain = new HashSet<string>();
         foreach (var call in calls.Where(c => c.Changes).OrderBy(c => c.Sent))
         {

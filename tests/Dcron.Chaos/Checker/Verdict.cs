@@ -1,9 +1,9 @@
 namespace Dcron.Chaos.Checker;
 
-/// <summary>Holds the evidence of a run against what Dcron promises. Pure. Only <see cref="IsolationRules"/> have a time limit.</summary>
+/// <summary>Checks the evidence of a run against Dcron's guarantees, without side effects. Only <see cref="IsolationRules"/> have a time limit.</summary>
 internal static class Verdict
 {
-    /// <summary>How finely the ledger, the kernel and the clocks tell time.</summary>
+    /// <summary>The time resolution of the ledger, the kernel and the clocks.</summary>
     public static readonly TimeSpan Grain = TimeSpan.FromMilliseconds(50);
 
     private static readonly Func<CaseFile, IEnumerable<Violation>>[] Rules =
@@ -35,7 +35,7 @@ internal static class Verdict
         IsolationRules.StallNotReported,
     ];
 
-    /// <summary>All violations, the first to happen first.</summary>
+    /// <summary>Returns all violations in chronological order.</summary>
     public static IReadOnlyList<Violation> Of(Evidence evidence)
     {
         var file = new CaseFile(evidence);

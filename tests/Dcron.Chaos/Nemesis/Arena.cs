@@ -4,19 +4,19 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>A time in which a fault was at work.</summary>
+/// <summary>A period in which a fault was active.</summary>
 internal sealed record FaultSpan(string Kind, string Target, DateTimeOffset From, DateTimeOffset To);
 
-/// <summary>A time in which a node's clock was off by so much.</summary>
+/// <summary>A period in which a node's clock was shifted, with the offset.</summary>
 internal sealed record ClockShift(string Node, DateTimeOffset From, DateTimeOffset To, TimeSpan By);
 
-/// <summary>What faults act upon, and where they note what they did.</summary>
+/// <summary>Gives faults access to the system under test, and records their activity.</summary>
 internal sealed class Arena(Cluster cluster, IStore store, INetwork network, ApiClient api, EventLog log)
 {
-    /// <summary>Faults do not wait for each other, and what has ended is started again at once, as a service manager does.</summary>
+    /// <summary>In storm mode, faults overlap and ended processes restart immediately, as under a service manager.</summary>
     public bool IsStorm { get; init; }
 
-    /// <summary>The longest that a fault may last which lasts so many seconds at most when it is alone.</summary>
+    /// <summary>Caps a fault's maximum duration at 10 s in storm mode.</summary>
     public int Longest(int seconds) => IsStorm ? Math.Min(seconds, 10) : seconds;
 
     private readonly List<FaultSpan> spans = [];
@@ -24,10 +24,10 @@ internal sealed class Arena(Cluster cluster, IStore store, INetwork network, Api
     private readonly List<string> current = [];
     private readonly List<IsolationProbe> probes = [];
 
-    /// <summary>Of the run: faults may keep files here.</summary>
+    /// <summary>The run's directory, where faults may keep files.</summary>
     public required string Folder { get; init; }
 
-    /// <summary>Held during a fault that jobs cause, and during a pause of all jobs, which would lift such a fault.</summary>
+    /// <summary>Held during a job-induced fault, and during a pause of all jobs, which would cancel out such a fault.</summary>
     public SemaphoreSlim JobFaultLock { get; } = new(1);
 
     public ApiClient Api => api;
@@ -53,7 +53,7 @@ internal sealed class Arena(Cluster cluster, IStore store, INetwork network, Api
         get { lock (shifts) return [.. shifts]; }
     }
 
-    /// <summary>The faults that are at work now, for whoever watches.</summary>
+    /// <summary>The currently active faults, joined with " + ".</summary>
     public string Current
     {
         get { lock (spans) return string.Join(" + ", current); }
@@ -61,7 +61,7 @@ internal sealed class Arena(Cluster cluster, IStore store, INetwork network, Api
 
     public IReadOnlyList<Machine> Machines => [.. cluster.Nodes.Select(n => n.Machine), .. store.Machines];
 
-    /// <summary>Notes a fault from here until the answer is disposed.</summary>
+    /// <summary>Records a fault as active until the returned object is disposed.</summary>
     public IDisposable Begin(string kind, string target)
     {
         var name = $"{kind} {target}";
@@ -83,7 +83,7 @@ internal sealed class Arena(Cluster cluster, IStore store, INetwork network, Api
         lock (shifts) shifts.Add(shift);
     }
 
-    /// <summary>Takes a node that no other fault has; every other time the one that schedules. Null: all are taken.</summary>
+    /// <summary>Reserves a node that no other fault is using, preferring the active scheduler half of the time. Null if all nodes are reserved.</summary>
     public async Task<DcronNode?> TakeNodeAsync(Random random, CancellationToken stop, Func<DcronNode, bool>? which = null)
     {
         var nodes = cluster.Nodes.Where(which ?? (_ => true)).OrderBy(_ => random.Next()).ToList();

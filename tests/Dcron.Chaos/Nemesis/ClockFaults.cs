@@ -1,9 +1,9 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>What happens to the clock of one node.</summary>
+/// <summary>Faults that shift the clock of one node.</summary>
 internal static class ClockFaults
 {
-    // Less than the second by which clocks may differ: beyond it Dcron promises less, see docs/internals/guarantees.md.
+    // Below the supported clock skew of one second. Dcron's guarantees are weaker beyond that: see docs/internals/guarantees.md.
     private const int MaxMilliseconds = 900;
 
     public static async Task ShiftAsync(Arena arena, Random random, CancellationToken stop)
@@ -20,7 +20,7 @@ internal static class ClockFaults
         }
         finally
         {
-            // It looks at the file each second.
+            // libfaketime rereads the file once a second, so the shift ends with a delay.
             arena.Shifted(new ClockShift(node.Name, from, TimeProvider.System.GetUtcNow().AddSeconds(3), by));
             node.GiveBack();
         }

@@ -1,11 +1,11 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>Strikes with one fault after the other, sometimes with two at a time, as the seed says; in a storm it waits for none to be over.</summary>
+/// <summary>Injects faults in a seeded random order, sometimes two at a time. In storm mode it does not wait for a fault to end.</summary>
 internal sealed class FaultLoop(Arena arena, IReadOnlyList<Fault> faults, int seed)
 {
     private readonly Random random = new(seed);
 
-    /// <summary>Returns when it has been stopped and all faults are taken back.</summary>
+    /// <summary>Returns after cancellation, once all faults have been reverted.</summary>
     public Task RageAsync(CancellationToken stop) => arena.IsStorm ? StormAsync(stop) : InTurnAsync(stop);
 
     private async Task StormAsync(CancellationToken stop)
@@ -48,7 +48,7 @@ internal sealed class FaultLoop(Arena arena, IReadOnlyList<Fault> faults, int se
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The run is at its end.
+            // The run is ending.
         }
     }
 }

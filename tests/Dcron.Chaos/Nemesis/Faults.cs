@@ -1,11 +1,11 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>A kind of fault: chooses its target, does its harm, waits and takes it back. When it is told to stop it waits no longer.</summary>
-/// <param name="Weight">How often it is chosen among those that are possible.</param>
-/// <param name="Needs">What the network or the nodes must be able to do; null: nothing.</param>
+/// <summary>A type of fault. It picks a target, injects the fault, waits and reverts it. Cancellation cuts the wait short.</summary>
+/// <param name="Weight">The relative probability of being chosen among the available faults.</param>
+/// <param name="Needs">The capability that the network or the nodes must have, or null if none.</param>
 internal sealed record Fault(string Kind, int Weight, string? Needs, Func<Arena, Random, CancellationToken, Task> StrikeAsync);
 
-/// <summary>All kinds of faults.</summary>
+/// <summary>The catalog of fault types.</summary>
 internal static class Faults
 {
     public static readonly IReadOnlyList<Fault> All =
@@ -33,7 +33,7 @@ internal static class Faults
 
     public static IReadOnlyList<string> Kinds => [.. All.Select(f => f.Kind)];
 
-    /// <summary>So many seconds, or fewer when the run is stopped.</summary>
+    /// <summary>Waits for a random number of seconds in the range, or until the run is stopped.</summary>
     public static Task HoldAsync(Random random, int least, int most, CancellationToken stop) =>
         Wait.ForAsync(TimeSpan.FromSeconds(least + random.NextDouble() * (most - least)), stop);
 }

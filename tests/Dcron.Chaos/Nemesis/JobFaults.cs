@@ -3,23 +3,23 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>What valid jobs do to one executor. Each fault ends with a probe, which <see cref="IsolationRules"/> judges.</summary>
+/// <summary>Faults in which valid jobs overload one executor. Each ends with a probe, which <see cref="IsolationRules"/> checks.</summary>
 internal static class JobFaults
 {
     /// <summary>The default of dcron.executor.max-running.</summary>
     private const int Slots = 200;
 
-    /// <summary>Twenty jobs hang, and ask for twenty more slots each second.</summary>
+    /// <summary>Twenty jobs hang, and request twenty more slots every second.</summary>
     public static Task HangAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "hung", async strike =>
     {
         await strike.PutAsync(20, () => HostileJobs.Hung(strike.Node, strike.HungStarts, strike.Gate));
         if (!await strike.UntilHungAsync(Slots / 2)) return;
-        // Without a reserve they would hold every slot by now, also those that other jobs held at first.
+        // Without reserved slots, the hung jobs would hold every slot after this wait, including those that other jobs held at first.
         await Faults.HoldAsync(random, 10, 15, stop);
         await strike.ProbeHealthyAsync();
     }, stop);
 
-    /// <summary>As many different jobs hang as there are slots, so that nothing starts on the node.</summary>
+    /// <summary>One distinct job hangs in each slot, so nothing else starts on the node.</summary>
     public static Task StallAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "stall", async strike =>
     {
         await strike.PutAsync(Slots, () => HostileJobs.HungOnce(strike.Node, strike.HungStarts, strike.Gate));
@@ -29,7 +29,7 @@ internal static class JobFaults
     public static Task HugeAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "huge", async strike =>
     {
         await strike.PutAsync(8, () => HostileJobs.Huge(strike.Node));
-        // What was armed before still starts when orders are blocked.
+        // Wait out the armed attempts, which start even when new orders are blocked.
         await Wait.ForAsync(Lateness.ArmedAhead + TimeSpan.FromSeconds(10), stop);
         await strike.ProbeHealthyAsync();
     }, stop);

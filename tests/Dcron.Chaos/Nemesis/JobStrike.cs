@@ -5,7 +5,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>One fault of <see cref="JobFaults"/> on one executor: its jobs, a healthy job beside them, and the removal of both.</summary>
+/// <summary>Runs one of the <see cref="JobFaults"/> on one executor: creates its jobs and a healthy job, and deletes them afterwards.</summary>
 internal sealed class JobStrike(Arena arena, string kind, string node, string folder, CancellationToken stop)
 {
     private static readonly TimeSpan SetUpWithin = TimeSpan.FromSeconds(45);
@@ -47,10 +47,10 @@ internal sealed class JobStrike(Arena arena, string kind, string node, string fo
         Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = stop }, async (i, _) =>
             await PutAsync($"{kind}-{i}", document()));
 
-    /// <summary>False: not so many hung attempts started in time, as on a node that another fault has cut off.</summary>
+    /// <summary>Returns false if too few hung attempts start in time, for example because another fault has isolated the node.</summary>
     public Task<bool> UntilHungAsync(int count) => UntilStartsAsync(HungStarts, count);
 
-    /// <summary>Waits for two more starts of the healthy job: one may be under way already.</summary>
+    /// <summary>Waits for two more starts of the healthy job, because one may already be in progress.</summary>
     public Task ProbeHealthyAsync()
     {
         var before = Starts(HealthyStarts);
@@ -88,7 +88,7 @@ internal sealed class JobStrike(Arena arena, string kind, string node, string fo
         return false;
     }
 
-    // It goes on until the checker can decide either way, or the run ends.
+    // Polls until the checker can reach a verdict either way, or the run ends.
     private async Task ProbeAsync(Expectation expectation, Func<Task<bool>> isMet)
     {
         var (from, calmSince, met) = (Now, Now, false);

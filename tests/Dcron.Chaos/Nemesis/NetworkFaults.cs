@@ -2,17 +2,17 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>What happens to the network between the machines. The client is never cut off.</summary>
+/// <summary>Network faults between machines. The client is never disconnected.</summary>
 internal static class NetworkFaults
 {
-    /// <summary>One machine, of a node or of the store, hears and reaches no other.</summary>
+    /// <summary>Isolates one node or store machine from all others, in both directions.</summary>
     public static Task CutNodeAsync(Arena arena, Random random, CancellationToken stop)
     {
         var one = Pick(arena.Machines, random);
         return CutAsync(arena, random, stop, "cut", one.Name, Both([one], [.. arena.Machines.Where(m => m != one)]), 40);
     }
 
-    /// <summary>Two groups of machines do not hear each other.</summary>
+    /// <summary>Partitions the machines into two groups.</summary>
     public static Task CutHalfAsync(Arena arena, Random random, CancellationToken stop)
     {
         var mixed = arena.Machines.OrderBy(_ => random.Next()).ToList();
@@ -20,7 +20,7 @@ internal static class NetworkFaults
         return CutAsync(arena, random, stop, "half", $"{Names(left)} from {Names(right)}", Both(left, right), 40);
     }
 
-    /// <summary>What one machine says reaches some of the others no more, while it hears them all.</summary>
+    /// <summary>Drops traffic from one machine to some of the others, while it still receives from all.</summary>
     public static Task CutOneWayAsync(Arena arena, Random random, CancellationToken stop)
     {
         var one = Pick(arena.Machines, random);

@@ -2,7 +2,7 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>What happens to the process of a node.</summary>
+/// <summary>Faults that affect a node's process.</summary>
 internal static class NodeFaults
 {
     private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(3);
@@ -15,12 +15,12 @@ internal static class NodeFaults
         await StayDownAsync(arena, random, 20, stop);
     });
 
-    /// <summary>All that runs on the machine is gone at once.</summary>
+    /// <summary>Simulates a machine crash by killing every process on it.</summary>
     public static Task CrashAsync(Arena arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "crash", async node =>
     {
         await using var held = await node.Process.HoldAsync("crashed with all it ran");
         node.Process.Send(Signal.Kill);
-        // A shim may start a command between the listing and its own death.
+        // Repeat, because a shim may start a command after the processes are listed and before it is killed.
         await Wait.UntilAsync($"all processes of {node.Name} have ended", EndsWithin, async () =>
         {
             var processes = await arena.Network.ProcessesAsync(node.Machine);
@@ -37,7 +37,7 @@ internal static class NodeFaults
         node.Process.Send(Signal.Continue);
     });
 
-    /// <summary>SIGTERM: it gives back what is armed, waits for what runs and leaves.</summary>
+    /// <summary>SIGTERM: the node returns its armed attempts, waits for running ones and leaves the cluster.</summary>
     public static Task TerminateAsync(Arena arena, Random random, CancellationToken stop) =>
         WithNodeAsync(arena, random, stop, "term", node => DrainAsync(arena, node, Signal.Terminate, random, 15, stop));
 
@@ -45,7 +45,7 @@ internal static class NodeFaults
     public static Task RestartAsync(Arena arena, Random random, CancellationToken stop) =>
         WithNodeAsync(arena, random, stop, "restart", node => DrainAsync(arena, node, Signal.User2, random, 1, stop));
 
-    /// <summary>SIGTERM for one node after the other, as an upgrade does.</summary>
+    /// <summary>Sends SIGTERM to one node after another, as in a rolling upgrade.</summary>
     public static async Task RollAsync(Arena arena, Random random, CancellationToken stop)
     {
         foreach (var node in arena.Cluster.Nodes.OrderBy(_ => random.Next()).Take(4))
@@ -75,7 +75,7 @@ internal static class NodeFaults
         }
         catch (TimeoutException)
         {
-            // As a service manager does.
+            // Escalate to SIGKILL, as a service manager does.
             arena.Note($"{node.Name} has not ended {EndsWithin.TotalMinutes} minutes after {name}, and is killed");
             node.Process.Send(Signal.Kill);
         }

@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>What happens to the members of the store.</summary>
+/// <summary>Faults that affect the members of the store.</summary>
 internal static class StoreFaults
 {
     public static async Task KillAsync(Arena arena, Random random, CancellationToken stop)
@@ -19,7 +19,7 @@ internal static class StoreFaults
         await Faults.HoldAsync(random, 1, 15, stop);
     }
 
-    /// <summary>Nobody reaches the journal.</summary>
+    /// <summary>Freezes every store member, so the journal is unreachable.</summary>
     public static async Task OutageAsync(Arena arena, Random random, CancellationToken stop)
     {
         using var span = arena.Begin("outage", "of the store");

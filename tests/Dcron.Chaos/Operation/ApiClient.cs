@@ -7,12 +7,12 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>Talks to whichever node of the API answers, as a client behind a list of addresses does.</summary>
+/// <summary>Sends API requests to the scheduler nodes in round-robin order, like a client with a list of endpoints.</summary>
 internal sealed class ApiClient(Cluster cluster) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <summary>In place of a status.</summary>
+    /// <summary>The status returned when no HTTP response was received.</summary>
     public const HttpStatusCode NoAnswer = default;
 
     private int turn;
@@ -26,8 +26,8 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         Timeout = TimeSpan.FromSeconds(25),
     };
 
-    /// <summary>One request to one node. <see cref="NoAnswer"/>: the body says why.</summary>
-    /// <param name="key">Tells that requests are the same; null: they are not.</param>
+    /// <summary>Sends one request to one node. If the status is <see cref="NoAnswer"/>, the body holds the error.</summary>
+    /// <param name="key">The idempotency key, or null for none.</param>
     public async Task<(HttpStatusCode Status, string Body)> TryAsync(HttpMethod method, string path, object? document, CancellationToken stop, string? key = null)
     {
         var nodes = cluster.SchedulerNodes;
@@ -47,8 +47,8 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         }
     }
 
-    /// <summary>Asks until a node answers. Null: what was asked for is not there.</summary>
-    /// <exception cref="ChaosException">No node gave an answer.</exception>
+    /// <summary>Retries until a node responds. Returns null if the resource does not exist.</summary>
+    /// <exception cref="ChaosException">No node responded in time.</exception>
     public async Task<JsonElement?> GetAsync(string path)
     {
         JsonElement? found = null;
@@ -63,8 +63,8 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         return answered ? found : throw new ChaosException($"GET {path} has no answer after {Patience.TotalMinutes} minutes. The last: {last}");
     }
 
-    /// <summary>Puts what no job is, once and for all.</summary>
-    /// <exception cref="ChaosException">No node took it.</exception>
+    /// <summary>Retries a PUT until it succeeds, without recording it for the checker.</summary>
+    /// <exception cref="ChaosException">The request was rejected, or no node accepted it in time.</exception>
     public async Task PutAsync(string path, object document)
     {
         var last = "";
@@ -77,18 +77,18 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         if (!done) throw new ChaosException($"PUT {path} has no answer after {Patience.TotalMinutes} minutes. The last: {last}");
     }
 
-    /// <exception cref="ChaosException">No node took it.</exception>
+    /// <exception cref="ChaosException">No node accepted the request in time.</exception>
     public Task DeleteAsync(string path) => Wait.UntilAsync($"DELETE {path} is answered", Patience, async () =>
         (int)(await TryAsync(HttpMethod.Delete, path, document: null, CancellationToken.None)).Status is (>= 200 and < 300) or 404);
 
-    /// <summary>The open executions of a job, as far as a node tells at once.</summary>
+    /// <summary>Returns the IDs of a job's unfinished executions, or none if the single request fails.</summary>
     public async Task<IReadOnlyList<string>> OpenAsync(string job, CancellationToken stop)
     {
         var (status, body) = await TryAsync(HttpMethod.Get, $"api/jobs/{job}", document: null, stop);
         return status == HttpStatusCode.OK ? [.. JsonSerializer.Deserialize<JsonElement>(body).GetProperty("open").EnumerateArray().Select(o => o.GetProperty("id").GetString()!)] : [];
     }
 
-    /// <summary>The node that schedules and its term; null while that is not known.</summary>
+    /// <summary>Returns the active scheduler and its term, or null if unknown.</summary>
     public async Task<(string Node, long Term)?> SchedulerAsync(CancellationToken stop)
     {
         for (var i = 0; i < cluster.SchedulerNodes.Count; i++)
@@ -104,7 +104,7 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
             }
             catch (OperationCanceledException)
             {
-                // The next one, unless nobody wants to know any more.
+                // Try the next node, unless the caller has cancelled.
                 if (stop.IsCancellationRequested) return null;
             }
         }

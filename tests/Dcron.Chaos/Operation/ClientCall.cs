@@ -3,7 +3,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>What a client can ask.</summary>
+/// <summary>The types of client request.</summary>
 internal enum CallKind
 {
     Put,
@@ -13,43 +13,43 @@ internal enum CallKind
     Run,
     Backfill,
 
-    /// <summary>Of an execution.</summary>
+    /// <summary>Kills an execution.</summary>
     Kill,
 
-    /// <summary>Of all jobs, or of those of a team.</summary>
+    /// <summary>Pauses all jobs, or the jobs of one team.</summary>
     PauseMany,
     ResumeMany,
 }
 
-/// <summary>One request of the client and what came of it.</summary>
-/// <param name="Job">Empty: it concerns jobs together.</param>
-/// <param name="Acknowledged">False: it was refused, or not answered, and may or may not have had an effect.</param>
+/// <summary>One client request and its result.</summary>
+/// <param name="Job">Empty if the request applies to a group of jobs.</param>
+/// <param name="Acknowledged">False if the request was rejected or got no response. It may or may not have taken effect.</param>
 internal sealed record ClientCall(CallKind Kind, string Job, DateTimeOffset Sent, DateTimeOffset Done, bool Acknowledged)
 {
-    /// <summary>What was put; null for anything else.</summary>
+    /// <summary>The definition sent by a Put. Null for other requests.</summary>
     public ChaosJob? Definition { get; init; }
 
-    /// <summary>Of a pause of many: the jobs of this team; null: all jobs.</summary>
+    /// <summary>The team of a group pause, or null for all jobs.</summary>
     public string? Team { get; init; }
 
-    /// <summary>Nodes that the answer named as not reached, or as having something to stop.</summary>
+    /// <summary>Nodes that the response listed as unreached or, for a kill, as having an attempt to stop.</summary>
     public ImmutableArray<string> Unreached { get; init; } = [];
 
-    /// <summary>The execution that a run was promised, or that is to be ended.</summary>
+    /// <summary>The execution that a run request created, or that a kill targets.</summary>
     public string? Execution { get; init; }
 
-    /// <summary>Of a run: requests with the same key are one run.</summary>
+    /// <summary>The idempotency key of a run request.</summary>
     public string? Key { get; init; }
 
-    /// <summary>Of a run: whatever the job's overlap policy says.</summary>
+    /// <summary>Whether a run request overrides the job's overlap policy.</summary>
     public bool Forced { get; init; }
 
-    /// <summary>It was answered that the present state forbids it: it has had no effect.</summary>
+    /// <summary>The request was rejected with 409 Conflict, so it had no effect.</summary>
     public bool Refused { get; init; }
 
     public string Answer { get; init; } = "";
 
-    /// <summary>Whether it says what held for a job from then on.</summary>
+    /// <summary>Whether the request may change a job's definition or pause state.</summary>
     public bool Changes => Kind is CallKind.Put or CallKind.Pause or CallKind.Resume or CallKind.Delete or CallKind.PauseMany or CallKind.ResumeMany && !Refused;
 
     public bool Concerns(ChaosJob job) => Job.Length > 0 ? Job == job.Name : Team is null || Team == job.Team;

@@ -4,7 +4,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>What the client is about to ask, and how its answer is read.</summary>
+/// <summary>A client request to send, which also parses its response.</summary>
 internal sealed record ClientRequest(CallKind Kind, string Job, HttpMethod Method, string Path, object? Document = null)
 {
     public ChaosJob? Definition { get; private init; }
@@ -26,7 +26,7 @@ internal sealed record ClientRequest(CallKind Kind, string Job, HttpMethod Metho
 
     public static ClientRequest Resume(string job) => new(CallKind.Resume, job, HttpMethod.Post, $"api/jobs/{job}/resume");
 
-    /// <param name="key">Null: each request is a run of its own.</param>
+    /// <param name="key">The idempotency key. If null, each request starts a separate run.</param>
     public static ClientRequest Run(string job, string? key = null, bool forced = false) =>
         new(CallKind.Run, job, HttpMethod.Post, $"api/jobs/{job}/run", forced ? new { force = true } : null) { Key = key, Forced = forced };
 
@@ -36,12 +36,12 @@ internal sealed record ClientRequest(CallKind Kind, string Job, HttpMethod Metho
     public static ClientRequest Kill(string job, string execution) =>
         new(CallKind.Kill, job, HttpMethod.Post, $"api/executions/{execution}/kill", new { reason = "chaos" }) { Execution = execution };
 
-    /// <param name="team">Null: all jobs.</param>
+    /// <param name="team">Null to pause all jobs.</param>
     public static ClientRequest PauseMany(string? team) => team is null
         ? new(CallKind.PauseMany, "", HttpMethod.Post, "api/cluster/pause")
         : new(CallKind.PauseMany, "", HttpMethod.Post, "api/pauses", new { label = $"{ChaosJob.TeamLabel}={team}" }) { Team = team };
 
-    /// <param name="id">As the answer to the pause has it.</param>
+    /// <param name="id">The pause ID from the response to the pause request.</param>
     public static ClientRequest ResumeMany(string? team, string id) => team is null
         ? new(CallKind.ResumeMany, "", HttpMethod.Post, "api/cluster/resume")
         : new(CallKind.ResumeMany, "", HttpMethod.Delete, $"api/pauses/{id}") { Team = team };
@@ -49,7 +49,7 @@ internal sealed record ClientRequest(CallKind Kind, string Job, HttpMethod Metho
     public ClientCall Answered(DateTimeOffset sent, HttpStatusCode status, string body)
     {
         var gone = status == HttpStatusCode.NotFound;
-        // What was deleted by an earlier request that was not answered is gone now.
+        // A 404 counts as success here, because an earlier unacknowledged request may have done the deletion.
         var acknowledged = (int)status is >= 200 and < 300 || (gone && Kind is CallKind.Delete or CallKind.ResumeMany);
         var call = new ClientCall(Kind, Job, sent, TimeProvider.System.GetUtcNow(), acknowledged)
         {

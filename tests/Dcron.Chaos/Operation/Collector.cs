@@ -4,13 +4,13 @@ using Dcron.Chaos.Checker;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>Reads what Dcron tells of a run over its HTTP API.</summary>
+/// <summary>Collects Dcron's records of a run through its HTTP API.</summary>
 internal sealed class Collector(ApiClient api)
 {
     private static readonly TimeSpan AtOnce = TimeSpan.FromHours(2);
     private const string Time = "yyyy-MM-dd'T'HH:mm:ss'Z'";
 
-    /// <summary>The names of all jobs, and what is open of them: execution, then the states of its attempts.</summary>
+    /// <summary>Returns all job names, and each unfinished execution as its ID followed by the states of its attempts.</summary>
     public async Task<(IReadOnlySet<string> Names, IReadOnlyList<string> Open)> JobsAsync()
     {
         var (names, open) = (new HashSet<string>(), new List<string>());
@@ -23,7 +23,7 @@ internal sealed class Collector(ApiClient api)
         return (names, open);
     }
 
-    /// <summary>What has been given to a node and has not started: execution, then node.</summary>
+    /// <summary>Returns the node of each armed execution, by execution ID.</summary>
     public async Task<IReadOnlyDictionary<string, string>> ArmedAsync()
     {
         var armed = new Dictionary<string, string>();
@@ -31,7 +31,7 @@ internal sealed class Collector(ApiClient api)
         return armed;
     }
 
-    /// <param name="jobs">As the API lists them.</param>
+    /// <param name="jobs">Items from the API's job list.</param>
     public static IEnumerable<(string Execution, string Node)> Armed(IEnumerable<JsonElement> jobs) =>
         from job in jobs
         from execution in job.GetProperty("open").EnumerateArray()
@@ -42,7 +42,7 @@ internal sealed class Collector(ApiClient api)
     public Task<IReadOnlyList<RecordedExecution>> HistoryAsync(IEnumerable<string> jobs) =>
         EachAsync<RecordedExecution>(jobs, async job => [.. (await PagesAsync($"api/jobs/{job}/executions")).Select(Execution)]);
 
-    /// <summary>The history's lists have no output, so this takes a request for each execution.</summary>
+    /// <summary>History lists omit output, so this sends one request per execution.</summary>
     public async Task<IReadOnlyDictionary<(string Execution, string Node, int Attempt), string>> OutputsAsync(IEnumerable<string> executions)
     {
         var outputs = await EachAsync<((string, string, int) Attempt, string Output)>(executions, async id =>
@@ -57,7 +57,7 @@ internal sealed class Collector(ApiClient api)
     public Task<IReadOnlyList<AccountedDue>> AccountingAsync(IEnumerable<string> jobs, DateTimeOffset from, DateTimeOffset to) =>
         EachAsync(jobs, job => AccountAsync(job, from, to));
 
-    /// <summary>When the due times of jobs with a jitter are to start, by their present schedule.</summary>
+    /// <summary>Returns the planned start times of jobs with jitter, according to their current schedules.</summary>
     public async Task<IReadOnlyDictionary<(string Job, DateTimeOffset Due), DateTimeOffset>> StartTimesAsync(IEnumerable<string> jobs, DateTimeOffset from, DateTimeOffset to)
     {
         var told = await EachAsync<(string Job, DateTimeOffset Due, DateTimeOffset Start)>(jobs, job => StartTimesAsync(job, from, to));
@@ -79,7 +79,7 @@ internal sealed class Collector(ApiClient api)
         return all;
     }
 
-    // At most 10,000 due times are told at once, and a job may be due each second. Both ends of a range are told.
+    // A response holds at most 10,000 due times, and a job may be due every second. Ranges include both ends.
     private async Task<IReadOnlyList<AccountedDue>> AccountAsync(string job, DateTimeOffset from, DateTimeOffset to)
     {
         var all = new Dictionary<(DateTimeOffset Due, string Suffix), AccountedDue>();

@@ -3,7 +3,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>Pauses jobs together, of one team or of the whole cluster, for a few seconds at a time.</summary>
+/// <summary>Periodically pauses one team's jobs, or all jobs, for a few seconds.</summary>
 /// <param name="jobFaultLock">Held while all jobs are paused. When a fault holds it, a team is paused instead.</param>
 internal sealed class Foreman(Requests requests, int seed, SemaphoreSlim jobFaultLock)
 {
@@ -11,7 +11,7 @@ internal sealed class Foreman(Requests requests, int seed, SemaphoreSlim jobFaul
 
     private readonly Random random = new(seed);
 
-    /// <summary>Returns when it has been stopped and no such pause is left.</summary>
+    /// <summary>Returns after cancellation, once its pauses have been lifted.</summary>
     public async Task WorkAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -26,7 +26,7 @@ internal sealed class Foreman(Requests requests, int seed, SemaphoreSlim jobFaul
         }
     }
 
-    // Nobody else lifts it, so it is asked for until it is answered, also when the run is at its end.
+    // Nothing else lifts the pause, so both requests are retried until they get a response, even when the run is ending.
     private async Task<bool> PauseForAWhileAsync(string? team, CancellationToken stop)
     {
         var (pause, paused) = await requests.InsistAsync(ClientRequest.PauseMany(team), CancellationToken.None);

@@ -5,20 +5,17 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>
-/// Notes to which nodes executions are handed ahead of their time: the history tells only where they ran. What it does not get to see counts as
-/// handed to the node that ran it.
-/// </summary>
+/// <summary>Polls for the nodes on which executions are armed, because the history records only where they ran. An execution that it misses counts as armed on the node that ran it.</summary>
 internal sealed class HandoutWatch(Cluster cluster, HttpClient http)
 {
     private static readonly TimeSpan Apart = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<(string Execution, string Node), bool> seen = new();
 
-    /// <summary>Nodes by execution.</summary>
+    /// <summary>The nodes on which each execution was seen armed.</summary>
     public ILookup<string, string> Seen => seen.Keys.ToLookup(s => s.Execution, s => s.Node);
 
-    /// <summary>Asks each node by itself, so that one that stands still hides nothing.</summary>
+    /// <summary>Polls each node independently, so that a frozen node does not block the others.</summary>
     public Task WatchAsync(CancellationToken stop) => Task.WhenAll(cluster.SchedulerNodes.Select((node, place) => WatchAsync(node, place, stop)));
 
     private async Task WatchAsync(DcronNode node, int place, CancellationToken stop)
@@ -33,7 +30,7 @@ internal sealed class HandoutWatch(Cluster cluster, HttpClient http)
             }
             catch (Exception e) when (e is HttpRequestException or SocketException or IOException or OperationCanceledException)
             {
-                // The others tell meanwhile.
+                // The other nodes are still being polled.
             }
 
             await Wait.ForAsync(Apart, stop);

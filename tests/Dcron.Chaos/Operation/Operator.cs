@@ -3,11 +3,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>
-/// The client: puts the jobs, and edits, pauses, resumes, deletes, puts again, backfills, runs and kills them while faults go on. Each request and
-/// its answer are written down. A request that was not answered is repeated until it is, and then the job is left alone for a while: what
-/// was asked first might still take effect late, and nothing could be said of what comes after.
-/// </summary>
+/// <summary>The simulated client. It creates the jobs, then edits, pauses, resumes, deletes, recreates, backfills, runs and kills them during the faults, and records every request. An unacknowledged request is retried, and the job then gets no requests for a while. The first request could still take effect late, which would make the job's later state unknown.</summary>
 internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, int seed)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(700);
@@ -25,7 +21,7 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         await EachAsync(mix, PutAsync, stop);
     }
 
-    /// <summary>One request after the other, several jobs at a time, until it is stopped.</summary>
+    /// <summary>Sends random requests until cancelled: sequentially for each job, and concurrently across jobs.</summary>
     public async Task WorkAsync(CancellationToken stop)
     {
         var underWay = new List<Task>();
@@ -43,11 +39,11 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         await Task.WhenAll(underWay);
     }
 
-    /// <summary>Resumes what is paused.</summary>
+    /// <summary>Resumes the jobs that this client has paused.</summary>
     public Task ResumeAllAsync(CancellationToken stop) =>
         EachAsync(jobs.Values.Where(j => paused.ContainsKey(j.Name)), (job, ended) => requests.InsistAsync(ClientRequest.Resume(job.Name), ended), stop);
 
-    /// <summary>Pauses all jobs that are due by themselves. What runs after them ends with them.</summary>
+    /// <summary>Pauses all jobs except dependent jobs, which stop running with their upstream jobs.</summary>
     public Task PauseAllAsync(CancellationToken stop) =>
         EachAsync(jobs.Values.Where(j => j.After is null), (job, ended) => requests.InsistAsync(ClientRequest.Pause(job.Name), ended), stop);
 
@@ -63,7 +59,7 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         }
         catch (OperationCanceledException)
         {
-            // The run is at its end.
+            // The run is ending.
         }
 
         busy.TryRemove(job.Name, out _);
@@ -99,10 +95,10 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         if (!atOnce) return false;
         await Wait.ForAsync(TimeSpan.FromSeconds(own.Next(1, 25)), stop);
         (var resume, atOnce) = await requests.InsistAsync(ClientRequest.Resume(job.Name), CancellationToken.None);
-        // It is refused while the job is held together with others; then it stays paused until the end.
+        // A resume is rejected while a group pause applies. The job then stays paused until the run ends.
         if (!atOnce || resume.Refused) return atOnce;
         paused.TryRemove(job.Name, out _);
-        // What was due in the pause was skipped, if the job's policy says so.
+        // Backfill the due times that the job's misfire policy may have skipped during the pause.
         if (job.Beat is not null) await requests.AskAsync(ClientRequest.Backfill(job.Name, pause.Sent, resume.Sent), stop);
         return true;
     }
@@ -118,7 +114,7 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         return await PutAsync(job with { Edition = job.Edition + 1 }, stop);
     }
 
-    // Without a key it is asked once: each request would be another run. What such a run does nobody has to leave alone.
+    // A request without a key is sent only once, because each retry would start another run. Runs never need a cooldown.
     private async Task<bool> RunAsync(ChaosJob job, Random own, CancellationToken stop)
     {
         var way = own.Next(3);

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>Sends what the client asks, and writes down each request with its answer.</summary>
+/// <summary>Sends client requests, and records each with its response.</summary>
 internal sealed class Requests(ApiClient api, EventLog log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -14,8 +14,8 @@ internal sealed class Requests(ApiClient api, EventLog log)
         get { lock (calls) return [.. calls]; }
     }
 
-    /// <summary>Asks until there is an answer. <c>AtOnce</c> is false: that took more than one request, and an earlier one may have an effect still.</summary>
-    /// <exception cref="ChaosException">No answer came, or the request is not acceptable.</exception>
+    /// <summary>Retries until there is a definite response. <c>AtOnce</c> is false after a retry, when an earlier request may still take effect.</summary>
+    /// <exception cref="ChaosException">No definite response arrived in time, or the request is invalid.</exception>
     public async Task<(ClientCall Call, bool AtOnce)> InsistAsync(ClientRequest request, CancellationToken stop)
     {
         var asked = 0;
@@ -24,13 +24,12 @@ internal sealed class Requests(ApiClient api, EventLog log)
         {
             asked++;
             last = await AskAsync(request, stop);
-            // A job that is gone although it was put is for the checker to judge.
+            // A 404 for a job that should exist is left for the checker to report.
             return last.Acknowledged || last.Refused || last.Answer.StartsWith("404", StringComparison.Ordinal);
         }, stop);
         return done ? (last!, asked == 1) : throw new ChaosException($"{request.Kind} of {request.Job} was not acknowledged in {Patience.TotalMinutes} minutes: {last?.Answer}");
     }
 
-    /// <summary>Asks once.</summary>
     public async Task<ClientCall> AskAsync(ClientRequest request, CancellationToken stop)
     {
         var sent = TimeProvider.System.GetUtcNow();
@@ -38,12 +37,12 @@ internal sealed class Requests(ApiClient api, EventLog log)
         {
             var (status, body) = await api.TryAsync(request.Method, request.Path, request.Document, stop, request.Key);
             var call = Note(request.Answered(sent, status, body));
-            // A refusal of a document is a fault of the mix, and repeating it would not help.
+            // A rejected document is a bug in the workload, so retrying would not help.
             return status == HttpStatusCode.BadRequest ? throw new ChaosException($"{request.Kind} of {request.Job} was refused: {body}") : call;
         }
         catch (OperationCanceledException)
         {
-            // A request that nobody waits for any more may have an effect all the same.
+            // A cancelled request may still take effect.
             Note(request.Answered(sent, ApiClient.NoAnswer, "nobody waited for the answer"));
             throw;
         }
