@@ -52,10 +52,14 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
         && !WasPaused(evidence.Calls.Where(call => call.Changes && call.Concerns(job)), start);
 
     // A run that became due during a pause starts when the job is resumed.
-    private static bool WasPaused(IEnumerable<ClientCall> calls, LedgerLine start) =>
-        calls.Where(call => call is { Acknowledged: true, Kind: not CallKind.Put } && call.Sent < start.Due).GroupBy(call => (call.Job, call.Team))
-            .Any(alike => alike.MaxBy(call => call.Sent)!.Kind is CallKind.Pause or CallKind.PauseMany)
-        && calls.Any(call => call.Kind is CallKind.Resume or CallKind.ResumeMany && start.Due <= call.Sent && call.Sent <= start.Born);
+    private static bool WasPaused(IEnumerable<ClientCall> calls, LedgerLine start)
+    {
+        var wasPausedWhenDue = calls.Where(call => call is { Acknowledged: true, Kind: not CallKind.Put } && call.Sent < start.Due)
+            .GroupBy(call => (call.Job, call.Team))
+            .Any(sameTarget => sameTarget.MaxBy(call => call.Sent)!.Kind is CallKind.Pause or CallKind.PauseMany);
+        if (!wasPausedWhenDue) return false;
+        return calls.Any(call => call.Kind is CallKind.Resume or CallKind.ResumeMany && start.Due <= call.Sent && call.Sent <= start.Born);
+    }
 
     public override string ToString() => Count == 0 ? "none" : $"{Count} launches, p50 {Median:0} ms, p99 {P99:0} ms, most {Max:0} ms";
 

@@ -72,7 +72,8 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         {
             var (status, body) = await TryAsync(HttpMethod.Put, path, document, CancellationToken.None);
             last = $"{(int)status} {body}";
-            return (int)status is >= 200 and < 300 || (status == HttpStatusCode.BadRequest ? throw new ChaosException($"PUT {path} was refused: {body}") : false);
+            if (status == HttpStatusCode.BadRequest) throw new ChaosException($"PUT {path} was refused: {body}");
+            return (int)status is >= 200 and < 300;
         });
         if (!done) throw new ChaosException($"PUT {path} has no answer after {Patience.TotalMinutes} minutes. The last: {last}");
     }

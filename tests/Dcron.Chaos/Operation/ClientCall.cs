@@ -54,10 +54,18 @@ internal sealed record ClientCall(CallKind Kind, string Job, DateTimeOffset Sent
 
     public bool Concerns(ChaosJob job) => Job.Length > 0 ? Job == job.Name : Team is null || Team == job.Team;
 
-    public override string ToString() =>
-        $"{Sent:HH:mm:ss.fff}-{Done:HH:mm:ss.fff} {Kind.ToString().ToLowerInvariant()} {Whom}{(Definition is null ? "" : $" edition {Definition.Edition} '{Definition.Beat?.Schedule ?? "@manually"}'")}"
-        + $"{(Forced ? " by force" : "")}{(Key is null ? "" : $" with key {Key}")}"
-        + $" {(Acknowledged ? "acknowledged" : Refused ? "refused" : "NOT acknowledged")}{(Unreached.IsEmpty ? "" : $", {(Kind == CallKind.Kill ? "to stop it" : "unreached")} {string.Join(' ', Unreached)}")} {(Acknowledged ? Execution : Answer)}";
+    public override string ToString()
+    {
+        var definition = Definition is null ? "" : $" edition {Definition.Edition} '{Definition.Beat?.Schedule ?? "@manually"}'";
+        var force = Forced ? " by force" : "";
+        var key = Key is null ? "" : $" with key {Key}";
+        var failure = Refused ? "refused" : "NOT acknowledged";
+        var status = Acknowledged ? "acknowledged" : failure;
+        var nodesLabel = Kind == CallKind.Kill ? "to stop it" : "unreached";
+        var nodes = Unreached.IsEmpty ? "" : $", {nodesLabel} {string.Join(' ', Unreached)}";
+        var detail = Acknowledged ? Execution : Answer;
+        return $"{Sent:HH:mm:ss.fff}-{Done:HH:mm:ss.fff} {Kind.ToString().ToLowerInvariant()} {Whom}{definition}{force}{key} {status}{nodes} {detail}";
+    }
 
     private string Whom => Job.Length > 0 ? Job : Team is null ? "all jobs" : $"all of {Team}";
 }
