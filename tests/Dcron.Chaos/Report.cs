@@ -2,7 +2,7 @@ using Dcron.Chaos.Checker;
 
 namespace Dcron.Chaos;
 
-/// <summary>What is said at the end of a run.</summary>
+/// <summary>Prints the summary at the end of a run.</summary>
 internal static class Report
 {
     private const int Shown = 20;
@@ -66,7 +66,6 @@ internal static class Report
         File.WriteAllLines(Path.Combine(run.Folder, "lost.txt"), losses.OrderBy(l => l.Attempt.FinishedAt).Select(l => $"{l.Cause} {l.Execution} {l.Attempt}"));
     }
 
-    // The first bad event, with what went on around it.
     private static void Explain(Action<string> say, Evidence evidence, Violation first, Run run)
     {
         File.WriteAllLines(Path.Combine(run.Folder, "violations.txt"), [first.ToString(), .. Around(evidence, first, run)]);

@@ -9,7 +9,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos;
 
-/// <summary>One run from the first machine to the evidence. All that it makes is gone when it is disposed, but the logs.</summary>
+/// <summary>One chaos run, from creating the machines to collecting the evidence. Disposing it removes everything except the logs.</summary>
 internal sealed class Run(Options options, Action<string> say) : IAsyncDisposable
 {
     // Counted from when all nodes are back, so it needs no allowance for the return grace.
@@ -22,7 +22,7 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
     private ApiClient? api;
     private DateTimeOffset end;
 
-    /// <summary>Where logs, ledgers and the report go.</summary>
+    /// <summary>The directory for logs, ledgers and the report.</summary>
     public string Folder { get; } = Path.GetFullPath(Path.Combine("artifacts", "chaos", $"{options.Seed}"));
 
     public IReadOnlyCollection<string> SchedulerNodes => [.. site.Cluster.SchedulerNodes.Select(n => n.Name)];
@@ -31,7 +31,7 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
 
     public EventLog Asked { get; private set; } = new();
 
-    /// <exception cref="ChaosException">It cannot run here.</exception>
+    /// <exception cref="ChaosException">The run cannot be set up on this machine.</exception>
     public async Task<Evidence> GoAsync(CancellationToken stop)
     {
         if (Directory.Exists(Folder)) Directory.Delete(Folder, recursive: true);
@@ -125,7 +125,7 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         }
     }
 
-    // All nodes come back, the jobs go on for a moment, and then they are paused: what is due before that must have been settled.
+    // Waits for all nodes, lets the jobs run briefly and then pauses them. Every earlier due time must reach a final outcome.
     private async Task SettleAsync(Operator client, Ledger ledger, CancellationToken stop)
     {
         say("faults are over; waiting for all nodes");
@@ -191,5 +191,5 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
     }
 }
 
-/// <summary>All faults are over, and Dcron does not come back: a violation of its own.</summary>
+/// <summary>The cluster did not recover after the last fault, which counts as a violation.</summary>
 internal sealed class ClusterBrokenException(string message) : Exception(message);

@@ -2,13 +2,13 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>Does what a <see cref="Strike"/> says to a node, and takes it back.</summary>
+/// <summary>Injects a <see cref="Strike"/> into nodes, and reverts it.</summary>
 internal sealed class Blow(Site site, EventLog events)
 {
     private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(3);
 
-    /// <summary>Strikes all of them at the same moment. Returns when it has been taken back.</summary>
-    /// <param name="struck">Told the moment of the fault, right before it.</param>
+    /// <summary>Injects the fault into all the nodes at once. Returns after it has been reverted.</summary>
+    /// <param name="struck">Called with the current time just before the fault is injected.</param>
     public Task StrikeAsync(Strike strike, IEnumerable<DcronNode> nodes, Action<DateTimeOffset> struck, CancellationToken stop) =>
         Task.WhenAll(nodes.Select(n => StrikeAsync(strike, n, struck, stop)));
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>How busy the machine was from here on, and with what else than this run.</summary>
+/// <summary>Measures the machine's CPU usage since construction, and the share of processes outside this run.</summary>
 internal sealed class MachineLoad
 {
     // USER_HZ: the unit of times in /proc, the same on every architecture that .NET runs on.
@@ -12,10 +12,10 @@ internal sealed class MachineLoad
     private readonly double own = Own();
     private readonly long since = TimeProvider.System.GetTimestamp();
 
-    /// <summary>Above this the figures say more about the neighbours than about Dcron.</summary>
+    /// <summary>If other programs use more cores than this, the measurements are unreliable.</summary>
     public const double Tolerable = 0.1;
 
-    /// <summary>Cores in use on average: by all, and by programs that this one has not started.</summary>
+    /// <summary>The average number of cores in use: in total, and by programs that this process did not start.</summary>
     public (double All, double Others) Cores()
     {
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
@@ -30,7 +30,7 @@ internal sealed class MachineLoad
         return (fields[0] + fields[1] + fields[2] + fields[5] + fields[6] + fields[7]) / TicksPerSecond;
     }
 
-    // This process and what descends from it, the dead included.
+    // Includes this process and its descendants, even those that have exited.
     private static double Own()
     {
         var processes = Directory.EnumerateDirectories("/proc").Select(d => int.TryParse(Path.GetFileName(d), out var id) ? Read(id) : null).OfType<Row>().ToList();
@@ -45,7 +45,7 @@ internal sealed class MachineLoad
         return sum / TicksPerSecond;
     }
 
-    // The fields from the third on: the second is the program's name, which may hold blanks and brackets.
+    // Parses from the third field on, because the second is the program name, which may contain spaces and parentheses.
     private static Row? Read(int id)
     {
         try
@@ -56,7 +56,7 @@ internal sealed class MachineLoad
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return null; // it has just ended
+            return null; // The process has just exited.
         }
     }
 

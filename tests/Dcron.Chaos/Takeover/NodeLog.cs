@@ -10,30 +10,30 @@ internal sealed record LogLine(DateTimeOffset At, string Node, string Text)
     public override string ToString() => $"{At.ToLocalTime():HH:mm:ss.fff} {Node} {Text}";
 }
 
-/// <summary>Reads the logs of nodes: their lines begin with a time of day, local and to the millisecond.</summary>
+/// <summary>Parses node logs, whose lines begin with the local time of day in milliseconds.</summary>
 internal static partial class NodeLog
 {
     private const int TimeLength = 12;
 
-    /// <param name="near">A time less than half a day away from all lines: it gives them their day.</param>
+    /// <param name="near">A time within 12 hours of every line, which determines their date.</param>
     public static IEnumerable<LogLine> Parse(string node, IEnumerable<string> lines, DateTimeOffset near)
     {
         foreach (var line in lines)
         {
-            // Lines of an exception have no time.
+            // Stack trace lines have no timestamp.
             if (line.Length <= TimeLength || !TimeOnly.TryParseExact(line[..TimeLength], "HH:mm:ss.fff", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)) continue;
             yield return new LogLine(Nearest(time, near), node, line[TimeLength..].Trim());
         }
     }
 
-    /// <summary>The terms that began on the node of a log.</summary>
+    /// <summary>Returns the terms whose start is logged in the lines.</summary>
     public static IEnumerable<TermBegan> Terms(IEnumerable<LogLine> lines) =>
         from line in lines
         let match = BeganTerm().Match(line.Text)
         where match.Success
         select new TermBegan(line.At, long.Parse(match.Groups["term"].Value), line.Node);
 
-    /// <summary>How long after <paramref name="since"/> the first term began that is higher than <paramref name="before"/>. Null: none did.</summary>
+    /// <summary>The time from <paramref name="since"/> until the first term above <paramref name="before"/> began, or null if none did.</summary>
     public static TimeSpan? NewTerm(IEnumerable<LogLine> lines, long before, DateTimeOffset since) => lines
         .Where(l => l.At >= since && BeganTerm().Match(l.Text) is { Success: true } match && long.Parse(match.Groups["term"].Value) > before)
         .Select(l => (TimeSpan?)(l.At - since)).Min();

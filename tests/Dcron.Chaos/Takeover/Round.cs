@@ -11,44 +11,44 @@ internal sealed record DueTime(string Job, DateTimeOffset Due)
     public override string ToString() => $"{Job}, due {Due:HH:mm:ss}";
 }
 
-/// <summary>All that is known of one round: a steady time, a fault, and what came after.</summary>
+/// <summary>The data collected in one round: a steady period, a fault and the recovery.</summary>
 internal sealed record Round
 {
     public required Strike Strike { get; init; }
 
-    /// <summary>The nodes that were struck.</summary>
+    /// <summary>The nodes into which the fault was injected.</summary>
     public required IReadOnlyList<string> Victims { get; init; }
 
     public required DateTimeOffset Struck { get; init; }
 
-    /// <summary>From the fault to the next term; null: none began.</summary>
+    /// <summary>The time from the fault to the next term, or null if no new term began.</summary>
     public TimeSpan? NewTerm { get; init; }
 
-    /// <summary>What was to run in this round, by the schedules.</summary>
+    /// <summary>The due times of this round, according to the schedules.</summary>
     public required IReadOnlyList<DueTime> Due { get; init; }
 
-    /// <summary>What had been given to a node just before the fault: execution, then node.</summary>
+    /// <summary>The node of each execution that was armed just before the fault, by execution ID.</summary>
     public required IReadOnlyDictionary<string, string> Armed { get; init; }
 
-    /// <summary>Jobs that were edited or made just before the fault: what is armed of them is not known.</summary>
+    /// <summary>Jobs that were edited or created just before the fault, so their armed attempts are unknown.</summary>
     public IReadOnlySet<string> Touched { get; init; } = new HashSet<string>();
 
-    /// <summary>Jobs that may skip a due time while an earlier one is open.</summary>
+    /// <summary>Jobs that may skip a due time while an earlier execution is unfinished.</summary>
     public IReadOnlySet<string> MaySkip { get; init; } = new HashSet<string>();
 
     public required IReadOnlyList<LedgerLine> Ledger { get; init; }
 
-    /// <summary>What Dcron says became of the due times.</summary>
+    /// <summary>The outcomes of the due times, as reported by Dcron.</summary>
     public required IReadOnlyList<AccountedDue> Accounting { get; init; }
 }
 
-/// <summary>Where a due time stood when the fault struck.</summary>
+/// <summary>Whether and where a due time was armed when the fault was injected.</summary>
 internal enum Standing
 {
-    /// <summary>Armed on a node that lived on.</summary>
+    /// <summary>Armed on a node that the fault did not target.</summary>
     ArmedElsewhere,
 
-    /// <summary>Armed on the node that was struck.</summary>
+    /// <summary>Armed on a node that the fault targeted.</summary>
     ArmedThere,
 
     NotArmed,

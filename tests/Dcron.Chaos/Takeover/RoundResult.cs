@@ -3,25 +3,25 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>One round, judged and measured. Pure.</summary>
+/// <summary>The violations and measurements of one round, computed without side effects.</summary>
 internal sealed record RoundResult
 {
-    /// <summary>For how long after a fault what is due is measured.</summary>
+    /// <summary>Due times within this period after a fault are measured.</summary>
     public static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(30);
 
-    // What was due right before the fault may not have started yet.
+    // A run that was due just before the fault may not have started yet.
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1);
 
     public required Round Round { get; init; }
 
     public required Lateness Steady { get; init; }
 
-    /// <summary>What ran of that due from the fault on.</summary>
+    /// <summary>The launches whose due times fall in the fault's measurement window.</summary>
     public required IReadOnlyList<Launch> After { get; init; }
 
     public Strike Strike => Round.Strike;
 
-    /// <summary>Due times of which neither the ledger nor the accounting knows what became.</summary>
+    /// <summary>Due times with no start in the ledger and no accounting outcome that explains it.</summary>
     public required IReadOnlyList<DueTime> Missing { get; init; }
 
     public required IReadOnlyList<DueTime> Twice { get; init; }
@@ -33,12 +33,12 @@ internal sealed record RoundResult
 
     public Lateness Of(Standing standing) => LatenessOf(After.Where(l => l.Standing == standing));
 
-    /// <summary>What broke a promise about loss or double starts.</summary>
+    /// <summary>Violations of the guarantees against lost and duplicate starts.</summary>
     public IReadOnlyList<string> Violations =>
     [
         .. Missing.Select(d => $"{Strike}: {d}: it has no start, and no outcome that explains it"),
         .. Twice.Select(d => $"{Strike}: {d}: started more than once"),
-        // Where the process is dead for certain nothing need be lost; where it is only silent, nobody can know.
+        // If the process is certainly dead, no unstarted run may be lost. If it is only unresponsive, Dcron cannot know whether the run started.
         .. Strike.IsEnd ? Lost.Where(l => !l.Started).Select(l => $"{Strike}: {l.Due}: did not run and is Lost: {l.Reason}") : [],
         .. Strike.IsEnd ? Skipped.Where(s => !Round.MaySkip.Contains(s.Due.Job)).Select(s => $"{Strike}: {s.Due}: did not run and is Skipped: {s.Reason}") : [],
     ];

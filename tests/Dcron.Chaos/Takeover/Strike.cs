@@ -1,35 +1,35 @@
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>What is done to a node.</summary>
+/// <summary>The type of fault that a failover round injects.</summary>
 internal enum StrikeKind
 {
-    /// <summary>kill -9 of the node that schedules.</summary>
+    /// <summary>kill -9 of the active scheduler.</summary>
     Kill,
 
-    /// <summary>kill -9 of a node that executes and does not schedule at the moment.</summary>
+    /// <summary>kill -9 of an executor node that is not the active scheduler.</summary>
     KillOther,
 
-    /// <summary>kill -9 of the node that schedules and, at the same moment, of the next that would.</summary>
+    /// <summary>kill -9 of the active scheduler and a standby at the same time.</summary>
     KillTwo,
 
-    /// <summary>kill -9 of all nodes that can schedule: the first that is back begins the cluster anew.</summary>
+    /// <summary>kill -9 of all scheduler nodes. The first to restart forms the cluster again.</summary>
     KillAll,
 
-    /// <summary>SIGSTOP of the node that schedules.</summary>
+    /// <summary>SIGSTOP of the active scheduler.</summary>
     Stop,
 
-    /// <summary>The node that schedules hears nobody and is heard by nobody.</summary>
+    /// <summary>Network isolation of the active scheduler, in both directions.</summary>
     Cut,
 
-    /// <summary>SIGTERM of the node that schedules.</summary>
+    /// <summary>SIGTERM of the active scheduler.</summary>
     Terminate,
 }
 
-/// <summary>One fault that is measured.</summary>
-/// <param name="Hold">How long it lasts; where the process ends, how long it stays down after that.</param>
+/// <summary>A fault whose effect on failover is measured.</summary>
+/// <param name="Hold">How long the fault lasts or, if it ends the process, how long the process stays down.</param>
 internal sealed record Strike(string Name, StrikeKind Kind, TimeSpan Hold)
 {
-    // A process that ended is back long before its doubts are given up (dcron.scheduler.doubt-grace, 15 s), also on a slow machine.
+    // An ended process restarts well within dcron.scheduler.doubt-grace (15 s), even on a slow machine.
     public static readonly IReadOnlyList<Strike> All =
     [
         Of("kill", StrikeKind.Kill, 5),
@@ -43,15 +43,15 @@ internal sealed record Strike(string Name, StrikeKind Kind, TimeSpan Hold)
         Of("stop 25 s", StrikeKind.Stop, 25),
     ];
 
-    /// <summary>The words that choose among all.</summary>
+    /// <summary>The valid values of the <c>--fault</c> option.</summary>
     public static IReadOnlyList<string> Words => [.. All.Select(s => s.Word).Distinct()];
 
     public string Word => Name.Split(' ')[0];
 
-    /// <summary>Whether its process is dead for certain, so that every due time can run.</summary>
+    /// <summary>Whether the process is certainly dead after the fault, so that every due time can run.</summary>
     public bool IsEnd => Kind is StrikeKind.Terminate or StrikeKind.KillTwo or StrikeKind.KillAll || IsKill;
 
-    /// <summary>One node is killed, for which limits are promised.</summary>
+    /// <summary>Whether the fault kills exactly one node. Time limits apply only to these faults.</summary>
     public bool IsKill => Kind is StrikeKind.Kill or StrikeKind.KillOther;
 
     public override string ToString() => Name;

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>One figure over all rounds of a fault.</summary>
-/// <param name="Limit">What the worst is to be below; null: nothing is promised.</param>
+/// <summary>One measurement, aggregated over all rounds of a fault.</summary>
+/// <param name="Limit">The exclusive upper bound for the worst value, or null if there is no target.</param>
 internal sealed record Figure(string Name, double Median, double Worst, string Unit, double? Limit = null)
 {
     public override string ToString()
@@ -12,7 +12,7 @@ internal sealed record Figure(string Name, double Median, double Worst, string U
         return $"{Name,-38} {Text(Median),8} {Text(Worst),8} {Unit,-2}{verdict}".TrimEnd();
     }
 
-    /// <summary>Of values in any order; null where there are none.</summary>
+    /// <summary>Aggregates values in any order. Returns null if there are none.</summary>
     public static Figure? Of(string name, IEnumerable<double> values, string unit, double? limit = null)
     {
         var sorted = values.Order().ToList();
@@ -25,20 +25,19 @@ internal sealed record Figure(string Name, double Median, double Worst, string U
     private string Text(double value) => value.ToString(Unit == "s" ? "0.00" : "#,0", CultureInfo.InvariantCulture);
 }
 
-/// <summary>All rounds of one fault.</summary>
+/// <summary>The results of all rounds of one fault.</summary>
 internal sealed record Summary(Strike Strike, IReadOnlyList<RoundResult> Rounds)
 {
     private const double NewTermSeconds = 1.5;
     private const double MaxLateMilliseconds = 2000;
     private const double LaterThanSteadyMilliseconds = 50;
 
-    /// <summary>In the order in which the faults are listed.</summary>
+    /// <summary>Returns one summary per fault, in the order in which the faults are declared.</summary>
     public static IReadOnlyList<Summary> Of(IEnumerable<RoundResult> rounds) =>
         [.. rounds.GroupBy(r => r.Strike).OrderBy(g => Strike.All.ToList().IndexOf(g.Key)).Select(g => new Summary(g.Key, [.. g]))];
 
     public IReadOnlyList<Figure> Figures => [.. Possible.OfType<Figure>()];
 
-    /// <summary>How many of the rounds had a new term.</summary>
     public string Terms => $"{Rounds.Count(r => r.Round.NewTerm is not null)} of {Rounds.Count} rounds had a new term";
 
     private IReadOnlyList<Figure?> Possible =>
@@ -52,7 +51,7 @@ internal sealed record Summary(Strike Strike, IReadOnlyList<RoundResult> Rounds)
         .. Of("not armed", Standing.NotArmed),
     ];
 
-    /// <summary>What became of the due times, in one line.</summary>
+    /// <summary>Summarizes the outcomes of the due times in one line.</summary>
     public string Counts()
     {
         var (due, ran) = (Rounds.Sum(r => r.Round.Due.Count), Rounds.Sum(r => r.Round.Due.Count - r.Missing.Count - r.Skipped.Count - r.Lost.Count(l => !l.Started)));
@@ -60,7 +59,7 @@ internal sealed record Summary(Strike Strike, IReadOnlyList<RoundResult> Rounds)
             + $"{Rounds.Sum(r => r.Lost.Count)} recorded as Lost, {Rounds.Sum(r => r.Lost.Count(l => l.Started))} of which ran; {Rounds.Sum(r => r.Skipped.Count)} skipped";
     }
 
-    // Only the most has a limit: on a busy machine one percent of a few seconds is no more than a launch or two.
+    // Only the maximum has a limit: on a busy machine, the top percent of a few seconds is just one or two launches.
     private IEnumerable<Figure?> Of(string name, Standing standing)
     {
         var all = Rounds.Select(r => r.Of(standing)).Where(l => l.Count > 0).ToList();

@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>The second thing that this program does: measuring takeovers.</summary>
+/// <summary>The <c>takeover</c> subcommand, which measures failovers.</summary>
 internal static class TakeoverCommand
 {
     /// <returns>The exit code.</returns>
@@ -41,7 +41,7 @@ internal static class TakeoverCommand
         }
         catch (Exception e)
         {
-            // Caught so that the run is tidied up: what nobody catches ends the process at once.
+            // An unhandled exception would end the process without cleaning up the run.
             failure = $"a fault of its own: {e}";
         }
 

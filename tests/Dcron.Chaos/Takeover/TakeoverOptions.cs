@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>What the command line asks for.</summary>
+/// <summary>Command-line options of a failover measurement.</summary>
 internal sealed record TakeoverOptions
 {
     public const string Usage = """
@@ -25,7 +25,7 @@ internal sealed record TakeoverOptions
 
     public string Store { get; init; } = "etcd";
 
-    /// <summary>How many nodes only execute; 0: the three that schedule do.</summary>
+    /// <summary>The number of executor-only nodes. If 0, the three scheduler nodes also execute.</summary>
     public int Apart { get; init; }
 
     public int Jobs { get; init; } = 20;
@@ -37,7 +37,7 @@ internal sealed record TakeoverOptions
 
     public string Dcrond { get; init; } = "artifacts/dcrond/dcrond";
 
-    /// <exception cref="FormatException">An option is unknown, or has no acceptable value; the message names it.</exception>
+    /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the option.</exception>
     public static TakeoverOptions Parse(IReadOnlyList<string> arguments)
     {
         var options = new TakeoverOptions();

@@ -1,17 +1,17 @@
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>What is said of rounds.</summary>
+/// <summary>Formats the results of failover rounds.</summary>
 internal static class TakeoverReport
 {
     private const int WorstShown = 12;
     private const double WorthTelling = 500;
     private const int ViolationsShown = 20;
 
-    // What is logged around a fault, and how long it may take until all of it is settled.
+    // The window of node logs kept around a fault, long enough to cover the recovery.
     private static readonly TimeSpan LogBefore = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogAfter = TimeSpan.FromSeconds(45);
 
-    /// <summary>The table.</summary>
+    /// <summary>Prints the summary table.</summary>
     public static void Write(Action<string> say, IReadOnlyList<RoundResult> rounds, (double All, double Others) cores)
     {
         foreach (var summary in Summary.Of(rounds))
@@ -30,7 +30,7 @@ internal static class TakeoverReport
         if (violations.Count > ViolationsShown) say($"  and {violations.Count - ViolationsShown} more in the files of the rounds");
     }
 
-    /// <summary>One round in a line.</summary>
+    /// <summary>Summarizes one round in one line.</summary>
     public static string Line(RoundResult result)
     {
         var term = result.Round.NewTerm is { } took ? $"new term after {took.TotalSeconds:0.00} s" : "no new term";
@@ -38,7 +38,7 @@ internal static class TakeoverReport
             + $"there {Max(result, Standing.ArmedThere)}, not armed {Max(result, Standing.NotArmed)} ms; lost {result.Lost.Count}, skipped {result.Skipped.Count}, violations {result.Violations.Count}";
     }
 
-    /// <summary>All that is worth keeping of a round: what was late, lost or skipped, and what the nodes logged meanwhile.</summary>
+    /// <summary>Lists a round's late, lost and skipped runs, and the node logs around its fault.</summary>
     public static IEnumerable<string> Details(RoundResult result, IEnumerable<LogLine> log)
     {
         var round = result.Round;

@@ -6,15 +6,15 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Takeover;
 
-/// <summary>Strikes a real cluster again and again, and measures each time. All that it makes is gone when it is disposed, but the logs.</summary>
+/// <summary>Repeatedly injects faults into a real cluster and measures each failover. Disposing it removes everything except the logs.</summary>
 internal sealed class TakeoverRun(TakeoverOptions options, Action<string> say) : IAsyncDisposable
 {
-    // All that is armed ahead (15 s) has been given out by then, and the steady time comes after that.
+    // Longer than arm-ahead (15 s), so all upcoming attempts are armed before the steady period begins.
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(18);
     private static readonly TimeSpan SteadyFor = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AccountedWithin = TimeSpan.FromSeconds(60);
 
-    // How far into a second each next fault strikes: what is due at that second is then before, at and after it.
+    // Shifts each fault's offset within a second, so that faults occur before, at and after a due time.
     private const double PhaseStep = 0.618034;
 
     private readonly Site site = new(options.Store, options.Dcrond, options.Loopback, say);
@@ -23,18 +23,18 @@ internal sealed class TakeoverRun(TakeoverOptions options, Action<string> say) :
     private ApiClient? api;
     private MachineLoad? load;
 
-    /// <summary>Where logs, ledger and the files of the rounds go.</summary>
+    /// <summary>The directory for logs, the ledger and the round reports.</summary>
     public string Folder { get; } = Path.GetFullPath(Path.Combine("artifacts", "takeover"));
 
     private string Logs => Path.Combine(Folder, "logs");
 
-    /// <summary>What has been measured by now.</summary>
+    /// <summary>The rounds measured so far.</summary>
     public IReadOnlyList<RoundResult> Rounds => rounds;
 
-    /// <summary>Cores in use since the rounds began: by all, and by other programs.</summary>
+    /// <summary>Average cores in use since the rounds began: in total, and by other programs.</summary>
     public (double All, double Others) Cores => load?.Cores() ?? (0, 0);
 
-    /// <exception cref="ChaosException">It cannot run here, or the cluster does not come back.</exception>
+    /// <exception cref="ChaosException">The run cannot be set up on this machine, or the cluster does not recover.</exception>
     public async Task GoAsync(CancellationToken stop)
     {
         if (Directory.Exists(Folder)) Directory.Delete(Folder, recursive: true);
@@ -82,7 +82,7 @@ internal sealed class TakeoverRun(TakeoverOptions options, Action<string> say) :
 
         await Wait.ForAsync(UntilPhase(number * PhaseStep % 1), stop);
         stop.ThrowIfCancellationRequested();
-        // These are under way when it strikes.
+        // These edits are in flight when the fault is injected.
         var edits = Task.WhenAll(edited.Select(job => PutAsync(job, ledger, stop)));
         var struck = DateTimeOffset.MinValue;
         await new Blow(site, events).StrikeAsync(strike, victims, at => struck = at, stop);
@@ -118,7 +118,7 @@ internal sealed class TakeoverRun(TakeoverOptions options, Action<string> say) :
         var schedulers = site.Cluster.SchedulerNodes.OrderByDescending(n => n.Name == name);
         return (strike.Kind switch
         {
-            // The last: with nodes for executing alone, one of these.
+            // The last node is a dedicated executor, if the cluster has any.
             StrikeKind.KillOther => [nodes.Last(n => n.Name != name)],
             StrikeKind.KillTwo => [.. schedulers.Take(2)],
             StrikeKind.KillAll => [.. schedulers],
@@ -126,7 +126,7 @@ internal sealed class TakeoverRun(TakeoverOptions options, Action<string> say) :
         }, term);
     }
 
-    // Asks until the outcome of each due time is known, or no more comes.
+    // Polls until the outcome of every due time is known, or the timeout expires.
     private static async Task<IReadOnlyList<AccountedDue>> AccountAsync(Collector collector, IReadOnlyList<DueTime> due, Ledger ledger, DateTimeOffset from, DateTimeOffset end, CancellationToken stop)
     {
         IReadOnlyList<AccountedDue> accounting = [];

@@ -3,7 +3,7 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>The nodes of Dcron: some schedule and answer HTTP, some execute, some do both.</summary>
+/// <summary>The Dcron nodes under test: scheduler and API nodes, executors, or both.</summary>
 internal sealed class Cluster : IAsyncDisposable
 {
     private readonly List<DcronNode> nodes = [];
@@ -11,7 +11,7 @@ internal sealed class Cluster : IAsyncDisposable
     private readonly List<NodeDeath> deaths = [];
     private readonly List<NodeLife> lives = [];
 
-    /// <summary>Null: an open cluster.</summary>
+    /// <summary>Null if the cluster runs without TLS and authentication.</summary>
     public Enrollment? Enrollment { get; private init; }
 
     public IReadOnlyList<DcronNode> Nodes => nodes;
@@ -23,14 +23,14 @@ internal sealed class Cluster : IAsyncDisposable
         get { lock (deaths) return [.. deaths]; }
     }
 
-    /// <summary>All processes that there have been, also those that live.</summary>
+    /// <summary>The lifetimes of all node processes, including those still running.</summary>
     public IReadOnlyList<NodeLife> Lives
     {
         get { lock (deaths) return [.. lives]; }
     }
 
-    /// <param name="dcrond">The program.</param>
-    /// <param name="fakeTime">The library that shifts clocks; null: none.</param>
+    /// <param name="dcrond">The path of the dcrond executable.</param>
+    /// <param name="fakeTime">The path of libfaketime, or null if clocks are not shifted.</param>
     public static async Task<Cluster> CreateAsync(INetwork network, IStore store, Layout layout, string dcrond, string? fakeTime, string folder, string logs, EventLog events)
     {
         var cluster = new Cluster { Enrollment = layout.Tls ? new Enrollment(network, dcrond, folder) : null };
@@ -47,7 +47,7 @@ internal sealed class Cluster : IAsyncDisposable
             List<string> settings = ["dcron.log.format=text", $"akka.cluster.roles=[{roles}]"];
             if (schedules) settings.AddRange(store.Configuration.Settings);
             else settings.AddRange([$"dcron.node.tags.zone={(cluster.nodes.Count % 2 == 0 ? "a" : "b")}", $"dcron.node.tags.host={machine.Name}"]);
-            // The others are linked, as executors are by themselves.
+            // Every second executor joins as a member. The others are linked, which is the default.
             if (!schedules && (cluster.nodes.Count - layout.Schedulers) % 2 == 1) settings.Add("dcron.node.connection=member");
             string[] options = [.. schedules ? ["--config", store.Configuration.File, "--config", limits] : Array.Empty<string>(), .. Set(settings)];
             string[] open =
@@ -87,7 +87,7 @@ internal sealed class Cluster : IAsyncDisposable
         else nodes.ForEach(node => node.Process.Start());
     }
 
-    /// <summary>Whether a scheduler node is ready and sees all nodes up.</summary>
+    /// <summary>Whether every scheduler node is ready and sees all nodes as up.</summary>
     public async Task<bool> IsWholeAsync(HttpClient http)
     {
         foreach (var node in SchedulerNodes)
@@ -131,7 +131,7 @@ internal sealed class Cluster : IAsyncDisposable
         environment["LD_PRELOAD"] = fakeTime;
         environment["FAKETIME_TIMESTAMP_FILE"] = clockFile;
         environment["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
-        // Else every wait of the runtime ends at once, and the process does nothing but wait again.
+        // Without this, every timed wait in the runtime returns immediately, and the process spins.
         environment["FAKETIME_FORCE_MONOTONIC_FIX"] = "0";
         environment["FAKETIME_CACHE_DURATION"] = "1";
         return environment;

@@ -9,24 +9,24 @@ internal sealed class DcronNode(Machine machine, bool schedules, ManagedProcess 
 
     public Machine Machine => machine;
 
-    /// <summary>True: roles scheduler and api. False: role executor.</summary>
+    /// <summary>True for a node with the scheduler and api roles, false for an executor-only node.</summary>
     public bool Schedules => schedules;
 
     public ManagedProcess Process => process;
 
-    /// <summary>The file that shifts its clock; null: it has the machine's.</summary>
+    /// <summary>The file that sets the node's clock offset, or null if the node uses the host's clock.</summary>
     public string? ClockFile => clockFile;
 
     public Uri Api => new($"{(tls ? "https" : "http")}://{machine.Address}:8080");
 
-    /// <summary>Makes it the target of one fault; false: it is that of another.</summary>
+    /// <summary>Reserves the node for one fault. Returns false if another fault has reserved it.</summary>
     public bool TryTake() => Interlocked.CompareExchange(ref taken, 1, 0) == 0;
 
     public void GiveBack() => Volatile.Write(ref taken, 0);
 }
 
-/// <summary>The end of a node's process.</summary>
+/// <summary>The exit of a node's process.</summary>
 internal sealed record NodeDeath(string Node, DateTimeOffset At, string How);
 
-/// <summary>One process of a node, from its start to its end.</summary>
+/// <summary>The lifetime of one node process.</summary>
 internal sealed record NodeLife(string Node, DateTimeOffset From, DateTimeOffset To);

@@ -5,11 +5,11 @@ using System.Text.Json;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>Sets the nodes up as an operator does: <c>dcrond init</c> on the first, an invitation and <c>dcrond join</c> for each other.</summary>
-/// <param name="folder">Holds the data folder of each node.</param>
+/// <summary>Sets up the nodes as an operator does: <c>dcrond init</c> on the first, then an invitation and <c>dcrond join</c> for each of the others.</summary>
+/// <param name="folder">The parent of the nodes' data directories.</param>
 internal sealed class Enrollment(INetwork network, string dcrond, string folder)
 {
-    /// <summary>What a client trusts: only the cluster's own authority, once <see cref="RunAsync"/> has created it.</summary>
+    /// <summary>The client's trust policy: only the cluster's CA, once <see cref="RunAsync"/> has created it.</summary>
     public X509ChainPolicy Trust { get; } = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
 
     /// <summary>Starts each node as soon as it is set up, and gives <paramref name="http"/> the administrator's token.</summary>
@@ -24,7 +24,7 @@ internal sealed class Enrollment(INetwork network, string dcrond, string folder)
         Trust.CustomTrustStore.ImportFromPemFile(Path.Combine(folder, first.Name, "trust", "authorities.pem"));
         first.Process.Start();
 
-        // All join before any of them starts: the first node answers more reliably than a cluster that is forming.
+        // Join all nodes before starting any, because the first node alone responds more reliably than a forming cluster.
         await Parallel.ForEachAsync(nodes.Skip(1), new ParallelOptions { MaxDegreeOfParallelism = 3, CancellationToken = stop }, async (next, cancel) =>
         {
             var invitation = await InviteAsync(first, next.Roles, http, cancel);

@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>An etcd of three members, each on a machine of its own.</summary>
+/// <summary>A three-member etcd cluster, with each member on its own machine.</summary>
 internal sealed class EtcdStore : IStore
 {
     private readonly Dictionary<Machine, ManagedProcess> members = [];

@@ -1,9 +1,9 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>The library that gives one process a clock of its own.</summary>
+/// <summary>Locates libfaketime, which shifts the clock of a single process.</summary>
 internal static class FakeTime
 {
-    /// <summary>Its path; null: not installed, which is said.</summary>
+    /// <summary>Returns the library's path, or logs a message and returns null if it is not installed.</summary>
     public static string? Find(Action<string> say)
     {
         var found = Directory.Exists("/usr/lib")

@@ -1,20 +1,20 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>What holds Dcron's journal and history during a run.</summary>
+/// <summary>The store that holds Dcron's journal and history during a run.</summary>
 internal interface IStore : IAsyncDisposable
 {
-    /// <summary>Where its members run.</summary>
+    /// <summary>The machines on which the store's members run.</summary>
     IReadOnlyList<Machine> Machines { get; }
 
-    /// <summary>The file of settings that comes with dcrond, and the further settings, as for <c>--set</c>.</summary>
+    /// <summary>The configuration file that ships with dcrond, and additional <c>--set</c> settings.</summary>
     (string File, IReadOnlyList<string> Settings) Configuration { get; }
 
-    /// <summary>Returns when it serves.</summary>
+    /// <summary>Returns when the store accepts requests.</summary>
     Task StartAsync();
 
-    /// <summary>kill -9 of a member; it is started again when the answer is disposed.</summary>
+    /// <summary>Sends SIGKILL to a member, which restarts when the returned object is disposed.</summary>
     Task<IAsyncDisposable> KillAsync(Machine member);
 
-    /// <summary>SIGSTOP of a member, until the answer is disposed.</summary>
+    /// <summary>Freezes a member with SIGSTOP until the returned object is disposed.</summary>
     Task<IAsyncDisposable> PauseAsync(Machine member);
 }

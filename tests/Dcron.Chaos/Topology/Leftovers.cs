@@ -1,9 +1,6 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// Shims and commands outlive their nodes, in sessions of their own. Those of one run are recognized by a variable that they inherit from its
-/// nodes. Its value is the run's private folder, so no other process matches.
-/// </summary>
+/// <summary>Cleans up shims and commands, which outlive their nodes in separate sessions. They are identified by an environment variable inherited from the nodes. Its value is the run's private directory, so no other process matches.</summary>
 internal static class Leftovers
 {
     public const string Variable = "CHAOS_SITE";
@@ -11,7 +8,7 @@ internal static class Leftovers
     private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(30);
 
     /// <summary>Kills the run's processes and their children. Commands need not inherit the node's environment.</summary>
-    /// <returns>False: some are still running.</returns>
+    /// <returns>False if some processes are still running.</returns>
     public static Task<bool> KillAsync(string folder) => Wait.TryUntilAsync(EndWithin, () =>
     {
         var marked = Processes().Where(id => Read(id, "environ").Split('\0').Contains($"{Variable}={folder}")).ToHashSet();
@@ -34,7 +31,7 @@ internal static class Leftovers
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It has ended, or belongs to another user.
+            // The process has exited, or belongs to another user.
             return "";
         }
     }

@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>Plain processes, each on an address of 127.0.0.0/8: where namespaces cannot be made. It has no faults.</summary>
+/// <summary>Runs plain processes on addresses in 127.0.0.0/8 when network namespaces are unavailable. It supports no network faults.</summary>
 internal sealed class LoopbackNetwork : INetwork
 {
     private readonly int part = Environment.ProcessId % 250;

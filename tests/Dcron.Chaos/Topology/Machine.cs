@@ -1,36 +1,36 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>A place where processes run, with an address of its own.</summary>
+/// <summary>A simulated host with its own IP address.</summary>
 internal sealed record Machine(string Name, string Address);
 
-/// <summary>The machines of a run and what is between them.</summary>
+/// <summary>The machines of a run and the network between them.</summary>
 internal interface INetwork : IAsyncDisposable
 {
-    /// <summary>Which faults of the network it can make: cut, lose, slow.</summary>
+    /// <summary>The network faults that it supports: cut, lose or slow.</summary>
     IReadOnlySet<string> Faults { get; }
 
-    /// <summary>Whether addresses are others than loopback.</summary>
+    /// <summary>Whether the machines have non-loopback addresses.</summary>
     bool IsReal { get; }
 
     Task<Machine> AddAsync(string name);
 
-    /// <summary>The command that runs <paramref name="command"/> on the machine, in the same process.</summary>
+    /// <summary>Wraps <paramref name="command"/> so that it runs on the machine, without an extra process.</summary>
     IEnumerable<string> On(Machine machine, IEnumerable<string> command);
 
-    /// <summary>The processes that run there now; empty where that cannot be told.</summary>
+    /// <summary>Returns the IDs of the processes on the machine, or none if they cannot be determined.</summary>
     Task<IReadOnlyList<int>> ProcessesAsync(Machine machine);
 
-    /// <summary>What is sent from one to another of these pairs is dropped, until the answer is disposed.</summary>
+    /// <summary>Drops traffic from the first to the second machine of each pair, until the returned object is disposed.</summary>
     Task<IAsyncDisposable> CutAsync(IReadOnlyCollection<(Machine From, Machine To)> pairs);
 
-    /// <summary>So many of a hundred packets to the machine are dropped, until the answer is disposed.</summary>
+    /// <summary>Drops a percentage of the packets sent to the machine, until the returned object is disposed.</summary>
     Task<IAsyncDisposable> LoseAsync(Machine machine, int percent);
 
-    /// <summary>What the machine sends is late, until the answer is disposed.</summary>
+    /// <summary>Delays the machine's outgoing traffic, until the returned object is disposed.</summary>
     Task<IAsyncDisposable> SlowAsync(Machine machine);
 }
 
-/// <summary>Takes something back.</summary>
+/// <summary>Runs an action that reverts a change when disposed.</summary>
 internal sealed class Undo(Func<Task> action) : IAsyncDisposable
 {
     public async ValueTask DisposeAsync() => await action();

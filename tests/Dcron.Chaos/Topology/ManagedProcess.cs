@@ -2,10 +2,7 @@ using System.Diagnostics;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// One program that is kept running, as a service manager does: when it ends it is started again, unless a fault holds it down. Its
-/// output goes to a file.
-/// </summary>
+/// <summary>Supervises one program like a service manager: it restarts after each exit, unless a fault holds it down. Its output goes to a file.</summary>
 internal sealed class ManagedProcess(string name, IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment, string log, EventLog events)
 {
     private static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
@@ -18,18 +15,18 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
 
     public string Name => name;
 
-    /// <summary>Told of each start.</summary>
+    /// <summary>Called with the time of each start.</summary>
     public Action<DateTimeOffset>? OnStart { get; init; }
 
-    /// <summary>Told of each end: when it was, and how.</summary>
+    /// <summary>Called with the time and cause of each exit.</summary>
     public Action<DateTimeOffset, string>? OnEnd { get; init; }
 
     public int? Id => process is { HasExited: false } live ? live.Id : null;
 
     public void Start() => running = RunAsync();
 
-    /// <summary>After its next end it stays down until the answer is disposed.</summary>
-    /// <param name="because">What ends it, for the log.</param>
+    /// <summary>Prevents a restart after the next exit, until the returned object is disposed.</summary>
+    /// <param name="because">The cause of the exit, for the log.</param>
     public async Task<IAsyncDisposable> HoldAsync(string because)
     {
         await released.WaitAsync();
@@ -49,13 +46,13 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
         else Tool.Signal(id, signal);
     }
 
-    /// <summary>Returns when the process of now has ended.</summary>
+    /// <summary>Returns when the current process has exited.</summary>
     public async Task EndAsync(CancellationToken stop)
     {
         if (process is { HasExited: false } live) await live.WaitForExitAsync(stop);
     }
 
-    /// <summary>Ends it for good.</summary>
+    /// <summary>Kills the process without restarting it.</summary>
     public async Task StopAsync()
     {
         await end.CancelAsync();
@@ -70,7 +67,7 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
             try
             {
                 await released.WaitAsync(end.Token);
-                // Not when the hold ends: that may be before the end which it meant is noted.
+                // Cleared here, because the restart block may be released before the exit that it describes is logged.
                 intent = null;
                 released.Release();
                 using var launched = Launch();
@@ -92,7 +89,7 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
         }
     }
 
-    // The shell gives way to the program, so that its process is the one that is signalled.
+    // The shell uses exec, so signals go directly to the program.
     private Process Launch()
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null", "sh", log, .. command]) { UseShellExecute = false };

@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// A network namespace for each machine, joined by a bridge. Faults are rules of nft at the receiver, so that a sender notices nothing
-/// but silence, and queues of tc at the sender. Names begin with <c>dcx</c> and the process id of the run.
-/// </summary>
+/// <summary>One network namespace per machine, joined by a bridge. Drops are nft rules at the receiver, so the sender gets no error. Delays are tc queues at the sender. Names begin with <c>dcx</c> and the run's process ID.</summary>
 internal sealed class NamespaceNetwork : INetwork
 {
     private const string Prefix = "dcx";
@@ -24,7 +21,7 @@ internal sealed class NamespaceNetwork : INetwork
 
     public bool IsReal => true;
 
-    /// <summary>Makes the bridge and tries what this kernel can do. Null: no namespaces here, for the reason that was said.</summary>
+    /// <summary>Creates the bridge and probes the kernel's capabilities. Logs the reason and returns null if namespaces are unavailable.</summary>
     public static async Task<NamespaceNetwork?> TryCreateAsync(Action<string> say)
     {
         await RemoveLeftoversAsync();
@@ -76,7 +73,7 @@ internal sealed class NamespaceNetwork : INetwork
 
     public IEnumerable<string> On(Machine machine, IEnumerable<string> command) => ["ip", "netns", "exec", Space(machine), .. command];
 
-    // Not while rules change: nft runs on the machine then, and would be struck with all else.
+    // Waits for rule changes, because nft runs on the machine during them and would be killed with its other processes.
     public async Task<IReadOnlyList<int>> ProcessesAsync(Machine machine)
     {
         await changing.WaitAsync();
@@ -125,7 +122,7 @@ internal sealed class NamespaceNetwork : INetwork
         {
             var before = machines.ToDictionary(m => m, RulesFor);
             change();
-            // All at once: a cut that grows machine by machine is another fault.
+            // Apply in parallel, because a partition that spreads one machine at a time is a different fault.
             await Task.WhenAll(machines.Where(m => RulesFor(m) != before[m]).Select(m => Tool.RunAsync("ip", ["netns", "exec", Space(m), "nft", "-f", "-"], RulesFor(m))));
         }
         finally
@@ -146,10 +143,10 @@ internal sealed class NamespaceNetwork : INetwork
     private static string Rules(IReadOnlyList<string> rules) =>
         $"table inet chaos\ndelete table inet chaos\ntable inet chaos {{\nchain in {{\ntype filter hook input priority 0; policy accept;\n{string.Join('\n', rules)}\n}}\n}}\n";
 
-    // 256 kbit/s with room for 400 ms: what comes faster waits, and what does not fit is lost.
+    // 256 kbit/s with a 400 ms queue. Excess traffic is delayed, and dropped when the queue is full.
     private static string Bucket(string device) => $"tc qdisc replace dev {device} root tbf rate 256kbit burst 4kb latency 400ms";
 
-    // Of runs that were killed before they could tidy up.
+    // Removes the namespaces of runs that were killed before they could clean up.
     private static async Task RemoveLeftoversAsync()
     {
         var (_, said) = await Tool.TryAsync("ip", ["netns", "list"]);

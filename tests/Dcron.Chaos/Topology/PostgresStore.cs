@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>A PostgreSQL on a machine of its own.</summary>
+/// <summary>A PostgreSQL server on its own machine.</summary>
 internal sealed class PostgresStore : IStore
 {
     private readonly INetwork network;
@@ -40,7 +40,7 @@ internal sealed class PostgresStore : IStore
             (await Tool.TryAsync(Path.Combine(binaries, "pg_isready"), ["-h", machine.Address])).Code == 0);
     }
 
-    // All of its processes: those of the connections would live on for a while and keep a new server from starting.
+    // Kills the backend processes too, because they would linger and prevent a new server from starting.
     public async Task<IAsyncDisposable> KillAsync(Machine member)
     {
         var held = await server.HoldAsync("killed");
