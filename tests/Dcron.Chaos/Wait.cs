@@ -2,19 +2,19 @@ using System.Net.Sockets;
 
 namespace Dcron.Chaos;
 
-/// <summary>Waiting for the real world.</summary>
+/// <summary>Polling and delays in real time.</summary>
 internal static class Wait
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Asks again and again; an exception of the network counts as no.</summary>
-    /// <exception cref="ChaosException">It did not become true in that time.</exception>
+    /// <summary>Polls until the condition is true. A network exception counts as false.</summary>
+    /// <exception cref="ChaosException">The condition did not become true in time.</exception>
     public static async Task UntilAsync(string phase, TimeSpan within, Func<Task<bool>> condition, CancellationToken stop = default)
     {
         if (!await TryUntilAsync(within, condition, stop)) throw new ChaosException($"After {within.TotalSeconds:0} s not yet: {phase}.");
     }
 
-    /// <summary>False: it did not become true in that time.</summary>
+    /// <summary>Returns false if the condition did not become true in time.</summary>
     public static async Task<bool> TryUntilAsync(TimeSpan within, Func<Task<bool>> condition, CancellationToken stop = default)
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -27,7 +27,7 @@ internal static class Wait
             catch (Exception e) when (e is HttpRequestException or SocketException or IOException
                 || (e is TaskCanceledException && !stop.IsCancellationRequested))
             {
-                // Not yet.
+                // Treat a network error as a false condition, and poll again.
             }
 
             if (TimeProvider.System.GetElapsedTime(since) >= within) return false;
@@ -35,7 +35,7 @@ internal static class Wait
         }
     }
 
-    /// <summary>Waits so long, or until it is stopped.</summary>
+    /// <summary>Waits for the given time. Cancellation ends the wait without throwing.</summary>
     public static async Task ForAsync(TimeSpan time, CancellationToken stop)
     {
         try
@@ -44,7 +44,7 @@ internal static class Wait
         }
         catch (OperationCanceledException)
         {
-            // Whoever waits looks at what stopped it.
+            // The caller checks the token itself.
         }
     }
 }

@@ -100,7 +100,7 @@ public sealed class ContextEndpointsSpec : IDisposable
         await server.StartAsync();
         var (token, authorities) = (Token.New("api", ours.Fingerprint).Text, Path.Combine(folder, "ca.pem"));
         await AddAsync(token, dead);
-        // The other server is trusted too, but not with this token.
+        // The other server's certificate is trusted too, but that server must not receive this token.
         await File.WriteAllTextAsync(authorities, Pem.Of([foreign.Certificate]));
         var variables = CliRun.WithConfigIn(folder, ("DCRON_CA_FILE", authorities));
 

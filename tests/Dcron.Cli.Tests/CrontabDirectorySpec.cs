@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>How <c>crontab import</c> reads directories and several files. No server is needed, and none is there.</summary>
+/// <summary>How <c>crontab import</c> reads directories and multiple files. These tests run without a server.</summary>
 public sealed class CrontabDirectorySpec : IDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-crontabs-").FullName;

@@ -1,9 +1,9 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>All that a run starts: machines, their network, the store and the nodes. All of it is gone when it is disposed, but the logs.</summary>
+/// <summary>The machines, network, store and nodes of a run. Disposing it removes everything except the logs.</summary>
 internal sealed class Site(string store, string dcrond, bool loopback, Action<string> say) : IAsyncDisposable
 {
-    /// <summary>The longest that all nodes may take to be a whole cluster.</summary>
+    /// <summary>The maximum time for all nodes to form a cluster.</summary>
     public static readonly TimeSpan StartWithin = TimeSpan.FromMinutes(5);
 
     private readonly string data = Directory.CreateTempSubdirectory("dcron-chaos-").FullName;
@@ -17,9 +17,9 @@ internal sealed class Site(string store, string dcrond, bool loopback, Action<st
 
     public Cluster Cluster => cluster ?? throw NotBuilt();
 
-    /// <param name="shiftsClocks">Whether two of the nodes are to have clocks that can be shifted, where the machine allows it.</param>
-    /// <returns>The library that shifts clocks; null: there is none, or it was not asked for.</returns>
-    /// <exception cref="ChaosException">It cannot be built here.</exception>
+    /// <param name="shiftsClocks">Whether to give two of the nodes shiftable clocks, if the machine supports it.</param>
+    /// <returns>The path of libfaketime, or null if it is unavailable or was not requested.</returns>
+    /// <exception cref="ChaosException">The environment cannot be built on this machine.</exception>
     public async Task<string?> BuildAsync(Layout layout, string logs, bool shiftsClocks, EventLog events)
     {
         if (!File.Exists(dcrond)) throw new ChaosException($"{dcrond} is not there: ./build.sh publish makes it.");
@@ -30,8 +30,8 @@ internal sealed class Site(string store, string dcrond, bool loopback, Action<st
         return fakeTime;
     }
 
-    /// <summary>Returns when the store serves and all nodes are up.</summary>
-    /// <exception cref="ChaosException">They are not up in time.</exception>
+    /// <summary>Returns when the store accepts requests and all nodes are up.</summary>
+    /// <exception cref="ChaosException">The store or the nodes did not start in time.</exception>
     public async Task StartAsync(HttpClient http, CancellationToken stop)
     {
         await Store.StartAsync();

@@ -3,12 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>Short runs of the system's own programs, and signals.</summary>
+/// <summary>Runs short-lived system programs and sends signals.</summary>
 internal static partial class Tool
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Runs it to its end; null in place of what it said when it is not installed.</summary>
+    /// <summary>Runs a program to completion and returns its exit code and output. The output is null if the program is not installed.</summary>
     public static async Task<(int Code, string? Said)> TryAsync(string program, IEnumerable<string> arguments, string input = "")
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
@@ -27,7 +27,7 @@ internal static partial class Tool
         }
     }
 
-    /// <exception cref="ChaosException">It is not installed, or failed.</exception>
+    /// <exception cref="ChaosException">The program is not installed, or failed.</exception>
     public static async Task<string> RunAsync(string program, IEnumerable<string> arguments, string input = "")
     {
         var all = arguments.ToList();
@@ -35,7 +35,7 @@ internal static partial class Tool
         return code == 0 ? said ?? "" : throw new ChaosException($"'{program} {string.Join(' ', all)}' ended with {code}: {said ?? "it is not installed (./build.sh deps)"}");
     }
 
-    /// <summary>As <c>ip</c> wants it: the words of one line.</summary>
+    /// <summary>Runs a command line whose arguments are separated by single spaces.</summary>
     public static Task<string> RunAsync(string line)
     {
         var words = line.Split(' ');
@@ -54,7 +54,7 @@ internal static partial class Tool
     private static partial int Kill(int process, int signal);
 }
 
-/// <summary>The signals that faults are made of, with their numbers on Linux.</summary>
+/// <summary>The signals that faults use, with their Linux numbers.</summary>
 internal enum Signal
 {
     Kill = 9,

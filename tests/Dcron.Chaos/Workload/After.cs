@@ -1,9 +1,9 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>The jobs that a job runs after, in place of a beat.</summary>
-/// <param name="Second">Null: there is one parent.</param>
+/// <summary>The upstream jobs that trigger a dependent job, instead of a schedule.</summary>
+/// <param name="Second">Null if there is only one upstream job.</param>
 /// <param name="On">success, failure or done.</param>
-/// <param name="All">All parents have to end as wanted; otherwise one is enough.</param>
+/// <param name="All">Whether every upstream job must end with the required outcome. Otherwise one is enough.</param>
 internal sealed record After(string First, string? Second = null, string On = "success", bool All = true)
 {
     public IReadOnlyList<string> Parents => Second is null ? [First] : [First, Second];
@@ -17,7 +17,7 @@ internal sealed record After(string First, string? Second = null, string On = "s
         _ => outcome != "Skipped",
     };
 
-    /// <summary>Of outcomes that are known and of parents that have none: whether the job is to run.</summary>
+    /// <summary>Whether the upstream outcomes trigger the job. A null outcome means that an upstream job has none yet.</summary>
     public bool IsReady(IReadOnlyCollection<string?> outcomes) =>
         outcomes.Count(o => o is not null && Wants(o)) >= (All ? Parents.Count : 1);
 }

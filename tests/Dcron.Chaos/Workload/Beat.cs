@@ -1,13 +1,10 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>
-/// A schedule simple enough to be computed here by division, so that the checker needs none of Dcron's own arithmetic: due in the
-/// seconds since 1970 that leave <paramref name="Offset"/> when divided by <paramref name="Period"/>.
-/// </summary>
-/// <param name="Period">In seconds; divides 60.</param>
+/// <summary>A schedule that is due when the Unix time in seconds modulo <paramref name="Period"/> equals <paramref name="Offset"/>. It is this simple so that the checker does not depend on Dcron's schedule code.</summary>
+/// <param name="Period">The period in seconds. It must divide 60.</param>
 internal sealed record Beat(int Period, int Offset)
 {
-    /// <summary>As cron with seconds.</summary>
+    /// <summary>The six-field cron expression, with seconds.</summary>
     public string Schedule => Period == 60 ? $"{Offset} * * * * *" : Period == 1 ? "* * * * * *" : $"{Offset}-59/{Period} * * * * *";
 
     /// <summary>The due times after <paramref name="after"/> and before <paramref name="before"/>.</summary>

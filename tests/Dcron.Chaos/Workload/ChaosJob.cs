@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>How the work of a job ends.</summary>
+/// <summary>The exit behavior of a job's command.</summary>
 internal enum Ending
 {
     Succeeds,
@@ -15,7 +15,7 @@ internal enum Ending
     FailsOften,
 }
 
-/// <summary>One job of the mix. The policies stay what they are for a whole run; edits change the beat, the work and the description.</summary>
+/// <summary>One job of the workload. Its policies are fixed for the whole run, and edits change only its schedule, work and description.</summary>
 internal sealed record ChaosJob
 {
     /// <summary>The label by which jobs are paused together.</summary>
@@ -23,17 +23,17 @@ internal sealed record ChaosJob
 
     public required string Name { get; init; }
 
-    /// <summary>Null: it runs by hand, or after others.</summary>
+    /// <summary>Null for a manual or dependent job.</summary>
     public Beat? Beat { get; init; }
 
     public After? After { get; init; }
 
-    /// <summary>Others run after it: it keeps its beat, so that the parents of one job share their due times, and is not deleted.</summary>
+    /// <summary>An upstream job is never deleted and keeps its schedule, so that the upstream jobs of a join share their due times.</summary>
     public bool HasFollowers { get; init; }
 
     public string Team { get; init; } = "";
 
-    /// <summary>On how many nodes; null: on all.</summary>
+    /// <summary>The number of nodes to run on, or null for all nodes.</summary>
     public int? Nodes { get; init; } = 1;
 
     public string? Zone { get; init; }
@@ -43,20 +43,20 @@ internal sealed record ChaosJob
 
     public string Place { get; init; } = "random";
 
-    /// <summary>How long it waits for a node; null: as long as Dcron does by default.</summary>
+    /// <summary>How long the job waits for a node, or null for Dcron's default.</summary>
     public TimeSpan? WaitForNode { get; init; }
 
     /// <summary>allow, skip, queue or replace.</summary>
     public string Overlap { get; init; } = "allow";
 
-    /// <summary>At least once: a lost attempt is followed by another. Otherwise at most once.</summary>
+    /// <summary>True for at-least-once execution, which reruns a lost attempt. False for at-most-once.</summary>
     public bool Reruns { get; init; }
 
     public string Misfire { get; init; } = "latest";
 
     public int Attempts { get; init; } = 1;
 
-    /// <summary>Further attempts go to another node, after a delay that varies.</summary>
+    /// <summary>Whether retries go to another node, after a jittered delay.</summary>
     public bool RetriesElsewhere { get; init; }
 
     public TimeSpan? Timeout { get; init; }
@@ -65,7 +65,7 @@ internal sealed record ChaosJob
 
     public TimeSpan Jitter { get; init; }
 
-    /// <summary>Null: under no limit.</summary>
+    /// <summary>The concurrency limit, or null if there is none.</summary>
     public Pool? Pool { get; init; }
 
     public int Priority { get; init; }
@@ -74,15 +74,15 @@ internal sealed record ChaosJob
 
     public Ending Ending { get; init; }
 
-    /// <summary>Grows with each edit that a launch can be told apart by; the work writes it into the ledger.</summary>
+    /// <summary>Incremented by each edit that changes launches. The command writes it to the ledger.</summary>
     public int Edition { get; init; } = 1;
 
     public string Description { get; init; } = "";
 
     public bool ForbidsOverlap => Overlap != "allow";
 
-    /// <summary>The job document that Dcron is given.</summary>
-    /// <param name="ledger">The folder in which each node has its file.</param>
+    /// <summary>Builds the job document for the API.</summary>
+    /// <param name="ledger">The ledger directory, which has one file per node.</param>
     public object Document(string ledger) => new
     {
         description = Description,
@@ -108,7 +108,7 @@ internal sealed record ChaosJob
         history = new { keep = 1_000_000, maxAge = "none" },
     };
 
-    /// <summary>The exit code of a command that runs to its end.</summary>
+    /// <summary>The expected exit code of a command that runs to completion.</summary>
     public int ExitCodeOf(LedgerLine start) => Ending switch
     {
         Ending.Fails => 3,
@@ -117,7 +117,7 @@ internal sealed record ChaosJob
         _ => 0,
     };
 
-    /// <summary>The line that a command prints before its start is in the ledger, and the one before its end is.</summary>
+    /// <summary>The two lines that a command prints, just before it writes its start and its end to the ledger.</summary>
     public static (string First, string Last) OutputOf(LedgerLine start) => ($"start {start.Execution} {start.Process}\n", $"end {start.Process}\n");
 
     private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0}s";
@@ -138,15 +138,14 @@ internal sealed record ChaosJob
         return tags;
     }
 
-    // Cheap, since it runs dozens of times a second: no process but the shell and the sleep. The 22nd field of stat is when this process
-    // was made, in hundredths of a second since boot; that does not depend on how long the machine took to let it write its line.
+    // The script runs dozens of times per second, so it starts no process except sleep. Field 22 of stat is the process creation time in centiseconds since boot, which is unaffected by any delay in writing the line.
     private string Script()
     {
         const string Line = "echo \"$DCRON_EXECUTION_ID $DCRON_NODE $DCRON_ATTEMPT $CHAOS_EDITION $$ {0} $born $now\" >>\"$CHAOS_LEDGER/$DCRON_NODE\"";
         string[] lines =
         [
             "read a b c d e f g h i j k l m n o p q r s t u born rest </proc/$$/stat",
-            // The ledger must be complete even if nobody reads the output any more.
+            // The ledger must be complete even if the output pipe is closed.
             "trap '' PIPE",
             "echo start $DCRON_EXECUTION_ID $$",
             "read now rest </proc/uptime",
@@ -167,14 +166,14 @@ internal sealed record ChaosJob
     }
 }
 
-/// <summary>A limit that jobs with a label share: so many attempts at once.</summary>
+/// <summary>A concurrency limit shared by the jobs with a label.</summary>
 internal sealed record Pool(string Name, int Max)
 {
     public const string Label = "pool";
 
-    /// <summary>Smaller than what its jobs want.</summary>
+    /// <summary>A limit below the demand of its jobs.</summary>
     public static readonly Pool Narrow = new("narrow", 3);
 
-    /// <summary>The settings of Dcron that make it a limit.</summary>
+    /// <summary>The Dcron setting that defines this limit.</summary>
     public string Configuration => $"dcron.limits.labels {{ \"{Label}={Name}\" = {Max} }}\n";
 }

@@ -1,6 +1,6 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>The crontabs that a linked executor and a member watch: a plain line each, and a once line that keeps being redeployed.</summary>
+/// <summary>The crontabs watched by a linked executor and a member. Each has a per-node line and a once line, and is redeployed repeatedly.</summary>
 internal sealed class Crontabs(string folder)
 {
     public static readonly string[] Nodes = ["e1", "e2"];
@@ -37,7 +37,7 @@ internal sealed class Crontabs(string folder)
 }
 
 /// <summary>One start of a crontab line.</summary>
-/// <param name="File">The node whose file set its variables.</param>
+/// <param name="File">The node whose crontab file supplied the run's variables.</param>
 internal sealed record LineRun(string Execution, string Node, string File)
 {
     public string Job => Execution.Split('.')[0];

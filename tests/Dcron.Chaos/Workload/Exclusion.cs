@@ -2,14 +2,11 @@ using System.Collections.Immutable;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>
-/// A calendar of one window that comes again and again, simple enough to be computed here by division: the first
-/// <paramref name="Length"/> seconds of each <paramref name="Period"/> seconds since 1970, moved by <paramref name="Offset"/>.
-/// </summary>
-/// <param name="Blackout">It applies to jobs with the label <see cref="Label"/>; otherwise to those that name it.</param>
+/// <summary>A calendar with one recurring window, simple enough to compute without Dcron's code. It covers the first <paramref name="Length"/> seconds of every <paramref name="Period"/> seconds of Unix time, shifted by <paramref name="Offset"/>.</summary>
+/// <param name="Blackout">If true, the calendar applies to jobs with the label <see cref="Label"/>. Otherwise it applies to jobs that reference it.</param>
 internal sealed record Exclusion(string Calendar, string Start, int Period, int Offset, int Length, bool Blackout)
 {
-    /// <summary>Of jobs that obey a blackout; its value is the calendar's name.</summary>
+    /// <summary>The label of jobs that a blackout applies to. Its value is the calendar's name.</summary>
     public const string Label = "freeze";
 
     public static readonly Exclusion EverySecondMinute = new("second-minutes", "0 */2 * * * *", 120, 0, 60, Blackout: false);
@@ -19,7 +16,7 @@ internal sealed record Exclusion(string Calendar, string Start, int Period, int 
 
     public bool Covers(DateTimeOffset due) => (due.ToUnixTimeSeconds() - Offset) % Period < Length;
 
-    /// <summary>The calendar document that Dcron is given.</summary>
+    /// <summary>Builds the calendar document for the API.</summary>
     public object Document() => new
     {
         windows = new[] { new { start = Start, duration = $"{Length}s" } },

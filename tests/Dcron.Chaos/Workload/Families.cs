@@ -1,9 +1,9 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>Kinds of jobs that are drawn together, since some of them run after others. Parents come first.</summary>
+/// <summary>Generates workflows: groups of jobs with dependencies. Upstream jobs come first.</summary>
 internal static class Families
 {
-    /// <summary>One after the other after the other.</summary>
+    /// <summary>Three jobs in sequence.</summary>
     public static IReadOnlyList<ChaosJob> Chain(Random random) =>
     [
         Parent(random, "chain-a", Mix.NewBeat(random, 15, 20), Ending.Succeeds),
@@ -11,7 +11,7 @@ internal static class Families
         Follower(random, "chain-c", new After("chain-b")),
     ];
 
-    /// <summary>After both of two.</summary>
+    /// <summary>A job that runs after both of two upstream jobs.</summary>
     public static IReadOnlyList<ChaosJob> Joined(Random random)
     {
         var beat = Mix.NewBeat(random, 20, 30);
@@ -23,7 +23,7 @@ internal static class Families
         ];
     }
 
-    /// <summary>After the first of two that ends well.</summary>
+    /// <summary>A job that runs after the first of two upstream jobs succeeds.</summary>
     public static IReadOnlyList<ChaosJob> Either(Random random)
     {
         var beat = Mix.NewBeat(random, 20, 30);
@@ -35,7 +35,7 @@ internal static class Families
         ];
     }
 
-    /// <summary>One for each way in which a parent can end.</summary>
+    /// <summary>One dependent job for each upstream condition: success, failure and done.</summary>
     public static IReadOnlyList<ChaosJob> ByOutcome(Random random) =>
     [
         Parent(random, "end-a", Mix.NewBeat(random, 15, 20), Ending.FailsOften),
@@ -44,7 +44,7 @@ internal static class Families
         Follower(random, "end-done", new After("end-a", On: "done")) with { Overlap = random.Next(2) == 0 ? "skip" : "queue" },
     ];
 
-    /// <summary>Commands that outlast a restart of their node: a parent that forbids overlap and is retried, and a follower for each outcome.</summary>
+    /// <summary>Commands that outlast a restart of their node: an upstream job with retries and no overlap, and dependent jobs for success and failure.</summary>
     public static IReadOnlyList<ChaosJob> Spanning(Random random) =>
     [
         Parent(random, "span-a", Mix.NewBeat(random, 20, 30), Ending.FailsOften) with { Overlap = "skip", Attempts = 2, Work = Seconds(random, 12, 18) },

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>Valid jobs that overuse a node, and the healthy job beside them. They are not part of the mix, and write no ledger.</summary>
+/// <summary>Valid jobs that overload a node, and the healthy job that runs alongside them. They are not in the job mix, and write no ledger.</summary>
 internal static class HostileJobs
 {
     /// <summary>The name of the healthy job.</summary>
@@ -16,10 +16,10 @@ internal static class HostileJobs
     /// <summary>Waits for a lock on a file. Each due time adds an attempt.</summary>
     public static object Hung(string node, string starts, string gate) => Shell(node, EverySecond, "allow", Hang, starts, gate);
 
-    /// <summary>The same, but holds one slot at most: no reserve keeps a slot from it.</summary>
+    /// <summary>Like <see cref="Hung"/>, but holds at most one slot, so the slot reserve does not restrict it.</summary>
     public static object HungOnce(string node, string starts, string gate) => Shell(node, "*/10 * * * * *", "skip", Hang, starts, gate);
 
-    /// <summary>Writes more than an attempt may keep, and nothing that compresses well.</summary>
+    /// <summary>Writes more output than an attempt may keep, as random data that compresses poorly.</summary>
     public static object Noisy(string node) => Shell(node, EverySecond, "allow", "head -c 300000 /dev/urandom | base64");
 
     /// <summary>640 KB of labels, which each order carries. The orders of eight such jobs are larger than a frame.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>The folder in which the work of each node appends to a file.</summary>
+/// <summary>A directory with one file per node, to which job commands append their starts and ends.</summary>
 internal sealed class Ledger
 {
     private readonly Dictionary<string, long> counted = [];
@@ -16,13 +16,13 @@ internal sealed class Ledger
 
     public string Folder { get; }
 
-    /// <summary>The wall time at which the machine's uptime was nought.</summary>
+    /// <summary>The wall-clock time at which the machine's uptime was zero.</summary>
     public DateTimeOffset Boot { get; }
 
     public IReadOnlyList<LedgerLine> Read() =>
         [.. Directory.EnumerateFiles(Folder).SelectMany(File.ReadLines).Select(l => LedgerLine.Parse(l, Boot)).OrderBy(l => l.Born)];
 
-    /// <summary>How many starts there are by now; reads only what is new.</summary>
+    /// <summary>Returns the total number of starts so far, reading only new lines.</summary>
     public long CountStarts()
     {
         foreach (var path in Directory.EnumerateFiles(Folder))
@@ -38,7 +38,7 @@ internal sealed class Ledger
         return starts;
     }
 
-    // The kernel cuts its uptime to hundredths; of several readings the one that was cut the least is the best.
+    // The kernel truncates uptime to centiseconds, so the earliest of many estimates is the most accurate.
     private static DateTimeOffset MeasureBoot()
     {
         var earliest = DateTimeOffset.MaxValue;

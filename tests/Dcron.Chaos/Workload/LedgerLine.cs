@@ -2,24 +2,24 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>What an attempt wrote of itself outside Dcron, with wall times: the truth about what ran.</summary>
-/// <param name="IsStart">False: its end.</param>
-/// <param name="Edition">Of the job's definition, as the work was given it.</param>
-/// <param name="Born">When the kernel made its process.</param>
-/// <param name="At">When it wrote the line.</param>
+/// <summary>A line that an attempt wrote independently of Dcron, with wall-clock times. This is the ground truth for what ran.</summary>
+/// <param name="IsStart">True for the attempt's start line, false for its end line.</param>
+/// <param name="Edition">The edition of the job definition that the command was launched with.</param>
+/// <param name="Born">When the kernel created the attempt's process.</param>
+/// <param name="At">When the attempt wrote the line.</param>
 internal sealed record LedgerLine(string Execution, string Node, int Attempt, int Edition, int Process, bool IsStart, DateTimeOffset Born, DateTimeOffset At)
 {
     public string Job => ExecutionName.Job(Execution);
 
     public DateTimeOffset Due => ExecutionName.Due(Execution);
 
-    /// <summary>Whether a schedule made it, its own or that of a job that it runs after, and not a person.</summary>
+    /// <summary>Whether a schedule triggered the run, directly or through an upstream job. False for a manual run.</summary>
     public bool IsScheduled => ExecutionName.IsScheduled(Execution);
 
     public override string ToString() =>
         $"{At:HH:mm:ss.fff} {Execution} {Node} attempt {Attempt} edition {Edition} pid {Process} {(IsStart ? "start" : "end")} (process made {Born:HH:mm:ss.fff})";
 
-    /// <exception cref="FormatException">The line is not as the work of a <see cref="ChaosJob"/> writes it.</exception>
+    /// <exception cref="FormatException">The line is not in the format that the command of a <see cref="ChaosJob"/> writes.</exception>
     public static LedgerLine Parse(string line, DateTimeOffset boot)
     {
         var parts = line.Split(' ');
@@ -30,19 +30,19 @@ internal sealed record LedgerLine(string Execution, string Node, int Attempt, in
     }
 }
 
-/// <summary>Reads the parts of an execution's id: <c>job.20261124T070000Z</c>, with a third part where a person asked for it.</summary>
+/// <summary>Formats and parses execution IDs such as <c>job.20261124T070000Z</c>. A manual run has a suffix as a third part.</summary>
 internal static class ExecutionName
 {
     public static string Of(string job, DateTimeOffset due) => $"{job}.{due.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
 
     public static string Job(string execution) => execution[..execution.IndexOf('.', StringComparison.Ordinal)];
 
-    /// <summary>All but the job: the due time, and the third part where there is one. A job that runs after another has it from that.</summary>
+    /// <summary>The due time and any suffix. A dependent job's execution inherits both from its upstream execution.</summary>
     public static string Tail(string execution) => execution[(execution.IndexOf('.', StringComparison.Ordinal) + 1)..];
 
     public static bool IsScheduled(string execution) => execution.Count(c => c == '.') == 1;
 
-    /// <summary>The third part; empty: there is none.</summary>
+    /// <summary>The third part, or empty if there is none.</summary>
     public static string Suffix(string execution) => execution.Split('.') is [_, _, var suffix] ? suffix : "";
 
     public static DateTimeOffset Due(string execution) => DateTimeOffset.ParseExact(

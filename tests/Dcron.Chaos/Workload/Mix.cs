@@ -1,16 +1,13 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>
-/// Which jobs a run has: the place to add a new kind of job. Each kind has a share of the draws and takes its particulars from the
-/// seed. What a new kind must keep is judged in the Checker folder.
-/// </summary>
+/// <summary>Generates the jobs of a run. Each job type has a weight and derives its parameters from the seed. Add new job types here, and their rules in the Checker directory.</summary>
 internal static class Mix
 {
     public const int Teams = 6;
 
     private static readonly string[] Misfires = ["skip", "latest", "all"];
 
-    // The shares are weights. About 25 launches a second come of 300 jobs.
+    // The shares are relative weights. 300 jobs produce about 25 launches per second.
     private static readonly (int Share, Func<Random, IReadOnlyList<ChaosJob>> Make)[] Kinds =
     [
         (2, One(EverySecond)),
@@ -47,18 +44,18 @@ internal static class Mix
         var jobs = new List<ChaosJob>(count);
         for (var i = 0; jobs.Count < count; i++)
         {
-            // In turn and not by chance, so that few jobs are a mix as well.
+            // A low-discrepancy sequence instead of random choice, so that even a few jobs are varied.
             var place = (int)((i + 0.5) * sum * 0.618034 % sum);
             var kind = 0;
             while (place >= Kinds[kind].Share) place -= Kinds[kind++].Share;
             foreach (var job in Kinds[kind].Make(random)) jobs.Add(Named(job, i) with { Misfire = Misfires[random.Next(Misfires.Length)] });
         }
 
-        // A family that does not fit in goes without its last members, which nobody follows.
+        // A workflow that does not fit loses its last jobs, which have no dependents.
         return jobs.GetRange(0, count);
     }
 
-    /// <summary>A schedule of one of these periods.</summary>
+    /// <summary>Creates a schedule with one of the periods and a random offset.</summary>
     internal static Beat NewBeat(Random random, params int[] periods)
     {
         var period = periods[random.Next(periods.Length)];
@@ -78,7 +75,7 @@ internal static class Mix
 
     private static ChaosJob EveryFewSeconds(Random random) => new() { Name = "often", Beat = NewBeat(random, 5, 10, 15), Work = Short(random) };
 
-    // A third of them at the full minute, for the burst.
+    // A third are due at the start of the minute, to create a burst.
     private static ChaosJob Minutely(Random random) => new()
     {
         Name = "minutely", Beat = random.Next(3) == 0 ? new Beat(60, 0) : NewBeat(random, 20, 30, 60), Work = Short(random),
@@ -117,7 +114,7 @@ internal static class Mix
 
     private static ChaosJob ByHand(Random random) => new() { Name = "hand", Work = TimeSpan.FromSeconds(random.Next(0, 5)) };
 
-    // They mostly end before the next is due, so that what an outage heaps up is worked off.
+    // These usually finish before the next due time, so the backlog from an outage drains.
     private static ChaosJob Queueing(Random random)
     {
         var beat = NewBeat(random, 5, 10);
