@@ -7,7 +7,7 @@ public sealed class BackfillCommandSpec
     private static readonly string[] Range = ["--from", "2026-11-20T00:00:00Z", "--to", "2026-11-24T00:00:00Z"];
 
     [Fact]
-    public async Task Asks_for_a_backfill_and_shows_it()
+    public async Task Requests_a_backfill_and_shows_its_progress()
     {
         await using var server = await FakeServer.StartAsync(_ => (202, Backfill("running", 1, 2)));
 
@@ -19,7 +19,7 @@ public sealed class BackfillCommandSpec
     }
 
     [Fact]
-    public async Task Lists_what_would_run()
+    public async Task A_dry_run_lists_the_due_times_that_would_run()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"dryRun":true,"due":["2026-11-20T00:00:00Z","2026-11-21T00:00:00Z"],"executed":3,"unknown":0,"pending":1}"""));
 
@@ -30,7 +30,7 @@ public sealed class BackfillCommandSpec
     }
 
     [Fact]
-    public async Task Shows_and_cancels_the_one_under_way()
+    public async Task Shows_and_cancels_the_running_backfill()
     {
         await using var server = await FakeServer.StartAsync(request => (200, Backfill(request.StartsWith("DELETE", StringComparison.Ordinal) ? "ending" : "running", 0, 0)));
 
@@ -39,7 +39,7 @@ public sealed class BackfillCommandSpec
     }
 
     [Fact]
-    public async Task Stops_watching_when_it_is_over()
+    public async Task Watch_exits_when_the_backfill_is_done()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Backfill("done", 3, 0, ended: true)));
 
@@ -49,7 +49,7 @@ public sealed class BackfillCommandSpec
     }
 
     [Fact]
-    public async Task Shows_a_bar_on_a_terminal()
+    public async Task Shows_a_progress_bar_on_a_terminal()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Backfill("done", 3, 0, ended: true)));
 
@@ -63,7 +63,7 @@ public sealed class BackfillCommandSpec
     [InlineData("--dry-run")]
     [InlineData("--cancel", "--from", "2026-11-20T00:00:00Z", "--to", "2026-11-24T00:00:00Z")]
     [InlineData("--dry-run", "--watch", "--from", "2026-11-20T00:00:00Z", "--to", "2026-11-24T00:00:00Z")]
-    public async Task Refuses_options_that_do_not_go_together(params string[] options)
+    public async Task Rejects_incomplete_or_conflicting_options(params string[] options)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 

@@ -21,7 +21,7 @@ public sealed class CalendarCommandsSpec
     [InlineData("name: Holidays", "is not a valid calendar name")]
     [InlineData("name: a\n---\nname: a", "is already defined in")]
     [InlineData("", "contains no calendar document")]
-    public async Task Sends_nothing_unless_every_document_has_a_name_of_its_own(string file, string problem)
+    public async Task Sends_nothing_unless_every_calendar_has_a_valid_unique_name(string file, string problem)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
@@ -33,7 +33,7 @@ public sealed class CalendarCommandsSpec
     }
 
     [Fact]
-    public async Task Imports_a_file_and_says_what_was_left_out()
+    public async Task Imports_an_iCalendar_file_and_reports_skipped_events()
     {
         await using var server = await FakeServer.StartAsync(_ =>
             (200, """{"name":"h","change":"updated","imported":{"dates":7,"from":"2026-01-01","before":"2031-11-24","timedLeftOut":2,"cancelledLeftOut":0}}"""));

@@ -16,7 +16,7 @@ public sealed class ChangePreviewSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_a_node_without_its_kind() => Assert.Equal("a\n", (await RunAsync("drain a --dry-run -o name")).Out);
+    public async Task Name_output_prints_a_node_name_without_a_type_prefix() => Assert.Equal("a\n", (await RunAsync("drain a --dry-run -o name")).Out);
 
     [Fact]
     public async Task Omits_a_job_that_an_undo_would_not_revert()

@@ -24,7 +24,7 @@ public sealed class CheckVerbSpec : IDisposable
     [InlineData("jobs.yaml", Job + "---\n" + Job, "", 1, "jobs.yaml:7: error: name: job 'a' is already defined")]
     [InlineData("jobs.yaml", "name: a\nschedule: [\n", "", 1, "jobs.yaml:3: error: ")]
     [InlineData("jobs.json", "[\n{\"name\": \"a\", \"work\": {\"kind\": \"noop\"},\n\"schedule\": \"61 * * * *\"}]", "", 1, "jobs.json:3: error: schedule")]
-    public async Task Reports_file_and_line_without_a_node(string name, string text, string option, int exitCode, string report)
+    public async Task Reports_problems_with_file_and_line_without_a_server(string name, string text, string option, int exitCode, string report)
     {
         File.WriteAllText(Path.Combine(folder, name), text);
 

@@ -36,7 +36,7 @@ public sealed class CommandLineSpec
     [InlineData("crontab import")]
     [InlineData("crontab import /no/such/file")]
     [InlineData("")]
-    public async Task Ends_a_wrong_call_with_one_line_and_2(string call)
+    public async Task Invalid_usage_prints_one_line_and_exits_with_2(string call)
     {
         var run = await CliRun.OfAsync(call.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
@@ -72,7 +72,7 @@ public sealed class CommandLineSpec
     }
 
     [Fact]
-    public async Task Ends_with_3_when_nobody_listens()
+    public async Task Exits_with_3_when_the_connection_is_refused()
     {
         var run = await CliRun.OfAsync(["job", "list", "--endpoint", $"http://127.0.0.1:1"]);
 
@@ -81,7 +81,7 @@ public sealed class CommandLineSpec
     }
 
     [Fact]
-    public async Task Ends_with_3_when_no_answer_comes_in_time()
+    public async Task Exits_with_3_when_the_request_times_out()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -97,7 +97,7 @@ public sealed class CommandLineSpec
     [InlineData(200, "null")]
     [InlineData(200, """{"members":7}""")]
     [InlineData(302, "")]
-    public async Task Ends_with_3_when_the_server_is_no_Dcron(int status, string body)
+    public async Task Exits_with_3_when_the_server_is_not_Dcron(int status, string body)
     {
         await using var server = await FakeServer.StartAsync(_ => (status, body));
 
@@ -108,7 +108,7 @@ public sealed class CommandLineSpec
     }
 
     [Fact]
-    public async Task Ends_with_1_and_every_field_when_the_server_refuses()
+    public async Task Exits_with_1_and_lists_every_field_error_when_a_request_is_rejected()
     {
         await using var server = await FakeServer.StartAsync(_ =>
             (422, """{"title":"The document is not valid","status":422,"detail":"...","errors":{"schedule":["is missing"],"retry.attempts":["must be at least 1","is odd"]}}"""));
@@ -125,7 +125,7 @@ public sealed class CommandLineSpec
     [InlineData("""{"title":"No such job","detail":"There is no job 'backup'."}""", "dcron: There is no job 'backup' (404)")]
     [InlineData("""{"title":"No such job"}""", "dcron: No such job (404)")]
     [InlineData("nginx", "without an error message")]
-    public async Task Says_why_the_server_refused(string body, string line)
+    public async Task Prints_the_error_message_from_the_server(string body, string line)
     {
         await using var server = await FakeServer.StartAsync(_ => (404, body));
 
@@ -146,7 +146,7 @@ public sealed class CommandLineSpec
     }
 
     [Fact]
-    public async Task Prefers_the_endpoint_of_the_call_to_that_of_the_environment()
+    public async Task The_endpoint_option_overrides_the_environment_variable()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
 

@@ -19,7 +19,7 @@ public sealed class CompletionSpec
     }
 
     [Fact]
-    public async Task Suggests_nothing_and_says_nothing_without_a_server()
+    public async Task Completion_prints_no_error_without_a_server()
     {
         var run = await CliRun.OfAsync(["[suggest:15]", "dcron job show "], endpointVariable: "http://127.0.0.1:1");
 

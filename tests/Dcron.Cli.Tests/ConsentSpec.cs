@@ -12,7 +12,7 @@ public sealed class ConsentSpec
     [InlineData("\n", 1)]
     [InlineData("no\n", 1)]
     [InlineData("", 1)]
-    public async Task Asks_a_person_before_it_destroys(string answer, int exitCode)
+    public async Task Prompts_for_confirmation_before_deleting_in_an_interactive_terminal(string answer, int exitCode)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
@@ -26,7 +26,7 @@ public sealed class ConsentSpec
     [InlineData("job delete a")]
     [InlineData("calendar delete a")]
     [InlineData("execution kill a.20261124T030000Z")]
-    public async Task Asks_nothing_when_told_so_or_when_a_script_has_named_the_thing(string call)
+    public async Task Skips_the_prompt_with_yes_or_when_a_script_names_the_target(string call)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 

@@ -11,7 +11,7 @@ public sealed class ContextCommandsSpec : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public async Task Talks_to_the_cluster_in_use_unless_told_otherwise()
+    public async Task Uses_the_current_context_unless_an_option_overrides_it()
     {
         await using var production = await FakeServer.StartAsync(_ => (200, Empty));
         await using var staging = await FakeServer.StartAsync(_ => (200, Empty));
@@ -30,7 +30,7 @@ public sealed class ContextCommandsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Gives_a_proxy_the_token_or_the_password_that_it_asks_for_and_shows_neither()
+    public async Task Sends_bearer_or_basic_credentials_without_printing_them()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Empty));
         var token = Path.Combine(folder, "token");
@@ -47,7 +47,7 @@ public sealed class ContextCommandsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Forgets_a_name_and_keeps_what_a_later_release_wrote()
+    public async Task Removing_a_context_preserves_fields_from_a_newer_release()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(File)!);
         await System.IO.File.WriteAllTextAsync(File, """{"current":"a","contexts":{"a":{"endpoint":"http://a:1"},"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""");
@@ -64,7 +64,7 @@ public sealed class ContextCommandsSpec : IDisposable
     [InlineData("context add a/b http://h:1", "'a/b' is not a valid context name")]
     [InlineData("job list --context gone", "Context 'gone' not found")]
     [InlineData("job list --context gone --endpoint http://127.0.0.1:1", "Context 'gone' not found")]
-    public async Task Refuses_what_cannot_be(string call, string why)
+    public async Task Rejects_an_unknown_context_or_an_invalid_name_or_address(string call, string why)
     {
         var run = await RunAsync(call.Split(' '));
 
@@ -73,7 +73,7 @@ public sealed class ContextCommandsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Says_that_its_file_is_damaged()
+    public async Task Reports_a_corrupt_contexts_file()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(File)!);
         await System.IO.File.WriteAllTextAsync(File, "{");

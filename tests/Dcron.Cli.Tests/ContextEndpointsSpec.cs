@@ -43,7 +43,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Names_every_endpoint_when_none_answers()
+    public async Task Lists_every_endpoint_when_none_responds()
     {
         var other = $"http://127.0.0.1:{FreePorts.Next()}";
         await AddAsync("s3cret", dead, other);
@@ -55,7 +55,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Ignores_the_list_after_an_older_release_has_changed_the_address()
+    public async Task Ignores_the_endpoint_list_after_an_older_release_changes_the_address()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Empty));
         var (file, moved) = (Path.Combine(folder, "dcron", "contexts.json"), $"http://127.0.0.1:{FreePorts.Next()}");
@@ -68,7 +68,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     }
 
     [Fact]
-    public async Task Sends_the_token_of_a_named_context_to_another_address()
+    public async Task Sends_a_context_token_to_another_endpoint_only_with_the_context_option()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Empty));
         await AddAsync("s3cret", dead);
@@ -83,7 +83,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Sends_the_token_in_use_to_any_node_of_its_cluster_and_to_no_other_server(bool sameCluster)
+    public async Task Sends_the_current_token_only_to_nodes_of_the_same_cluster(bool sameCluster)
     {
         var now = TimeProvider.System.GetUtcNow();
         var (ours, foreign, received) = (CertificateAuthority.Create("Ours", now), CertificateAuthority.Create("Foreign", now), new ConcurrentQueue<string>());
@@ -115,7 +115,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     [InlineData("context add")]
     [InlineData("node show")]
     [InlineData("job show")]
-    public async Task Help_names_an_argument_and_not_its_completions(string command)
+    public async Task Help_shows_the_argument_name_instead_of_its_completions(string command)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[{"name":"existing"}],"next":null}"""));
         await RunAsync("context", "add", "existing", server.Url);

@@ -8,7 +8,7 @@ public sealed class CrontabCommandsSpec
     private const string Bad = "17 * * * * root a\n61 * * * * root b\nnonsense\n@daily root c\n";
 
     [Fact]
-    public async Task Imports_every_line_and_counts()
+    public async Task Imports_every_line_and_prints_the_counts()
     {
         await using var server = await WithoutJobsAsync();
 
@@ -56,7 +56,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Imports_the_good_lines_when_told_to_keep_going()
+    public async Task Keep_going_imports_the_valid_lines()
     {
         await using var server = await WithoutJobsAsync();
 
@@ -70,7 +70,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Refuses_a_line_that_the_server_would_refuse_before_anything_is_sent()
+    public async Task Rejects_an_oversized_command_before_sending_anything()
     {
         await using var server = await FakeServer.StartAsync(_ => (201, "{}"));
 
@@ -84,7 +84,7 @@ public sealed class CrontabCommandsSpec
     [Theory]
     [InlineData("")]
     [InlineData("# nothing yet\nPATH=/bin\n")]
-    public async Task Says_that_there_is_nothing_to_import(string text)
+    public async Task Fails_when_the_crontab_contains_no_jobs(string text)
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-", "--timezone", "UTC"], text, "http://127.0.0.1:1");
 
@@ -92,7 +92,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Finds_out_that_lines_name_an_account_and_says_so()
+    public async Task Detects_and_reports_a_system_crontab()
     {
         await using var server = await WithoutJobsAsync();
 
@@ -103,7 +103,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Asks_where_a_line_can_be_read_in_both_ways()
+    public async Task Requires_the_system_option_when_the_format_is_ambiguous()
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-"], "0 4 * * * myapp /srv/run.sh\n");
         Assert.Equal(2, run.ExitCode);
@@ -118,7 +118,7 @@ public sealed class CrontabCommandsSpec
     [Theory]
     [InlineData("--system")]
     [InlineData("--timezone=UTC")]
-    public async Task Refuses_six_time_fields_before_an_account(string option)
+    public async Task Rejects_six_time_fields_before_a_user_name(string option)
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
 
@@ -128,7 +128,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Lists_some_errors_of_a_file_that_is_no_crontab()
+    public async Task Truncates_the_error_list_for_a_file_that_is_not_a_crontab()
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-"], string.Concat(Enumerable.Repeat("Nov 24 07:00:00 host sshd[1]: " + new string('x', 5000) + "\n", 1000)));
 
@@ -139,7 +139,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Shows_what_it_would_do_without_a_server()
+    public async Task A_dry_run_works_without_a_server()
     {
         var run = await CliRun.OfAsync(["crontab", "import", "--dry-run", "--system", "-"], Good, "http://127.0.0.1:1");
 
@@ -161,7 +161,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Ends_with_3_when_there_is_no_scheduler()
+    public async Task Exits_with_3_when_there_is_no_scheduler()
     {
         await using var server = await FakeServer.StartAsync(_ => (503, """{"title":"No scheduler","detail":"No scheduler answers."}"""));
 
@@ -173,7 +173,7 @@ public sealed class CrontabCommandsSpec
     [Theory]
     [InlineData("--prefix", "Upper")]
     [InlineData("--timezone", "Middle/Earth")]
-    public async Task Refuses_an_option_that_cannot_be_used(string option, string value)
+    public async Task Rejects_an_invalid_prefix_or_time_zone(string option, string value)
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-", option, value], "@daily a\n");
 
@@ -183,7 +183,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Exports_what_can_be_a_crontab_and_says_what_cannot()
+    public async Task Exports_representable_jobs_and_reports_the_others()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
             """
@@ -236,7 +236,7 @@ public sealed class CrontabCommandsSpec
     }
 
     [Fact]
-    public async Task Does_not_prune_a_job_that_loses_its_source_at_the_last_moment()
+    public async Task Does_not_prune_a_job_whose_source_label_is_removed_concurrently()
     {
         var tracked = Job(""","labels":{"crontab-source":"app"},"foreign":{"crontab":"{\"job\":\"a\"}"}""");
         string? condition = null;
@@ -279,7 +279,7 @@ public sealed class CrontabCommandsSpec
     [InlineData("- --source --prune", "--source")]
     [InlineData("- --tag dc", "must have the form NAME=VALUE")]
     [InlineData("- --tag dc=eu --tag dc=us", "sets 'dc' more than once")]
-    public async Task Refuses_options_that_do_not_fit(string arguments, string message)
+    public async Task Rejects_invalid_options_and_option_combinations(string arguments, string message)
     {
         var run = await CliRun.OfAsync(["crontab", "import", .. arguments.Split(' ')], "@daily a\n", "http://127.0.0.1:1");
 

@@ -10,7 +10,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public async Task Reads_the_files_that_cron_reads_and_names_the_others()
+    public async Task Reads_the_files_that_cron_reads_and_lists_the_skipped_ones()
     {
         string[] ignored = [Write(".placeholder", ""), Write("php.dpkg-old", "@daily root old\n"), Write("php~", "@daily root older\n")];
         string[] read = [Write("Backup_2", "A=1\n@daily root backup\n"), Write("php-fpm", "@hourly www-data clean\n")];
@@ -28,7 +28,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task A_file_gives_the_same_job_alone_in_its_directory_and_named_twice()
+    public async Task A_file_yields_the_same_job_by_path_by_directory_or_both()
     {
         var file = Write("php", "@hourly www-data clean\n");
 
@@ -42,7 +42,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task The_files_of_cron_d_have_a_user_field_even_if_the_user_is_named_like_a_program()
+    public async Task Files_in_cron_d_are_always_read_as_system_crontabs()
     {
         var file = Write("cron.d/db", "0 3 * * * mysql /usr/local/bin/backup.sh\n");
 
@@ -53,7 +53,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task Several_files_have_a_column_for_the_file_and_a_format_each()
+    public async Task Multiple_files_get_a_file_column_and_separate_format_detection()
     {
         var (system, user) = (Write("a.cron", "@daily root backup\n"), Write("b.cron", "@daily /bin/date\n"));
 
@@ -65,7 +65,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task One_bad_line_or_unreadable_file_stops_all_files_unless_told_to_keep_going()
+    public async Task One_bad_line_or_unreadable_file_aborts_the_import_without_keep_going()
     {
         string[] paths = [Write("good", "@daily a\n"), Write("bad", "61 * * * * b\n@daily c\n"), Path.Combine(folder, "missing")];
 
@@ -83,7 +83,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Theory]
     [InlineData("@daily root date\n", "@daily root date\n", 1)]
     [InlineData("# dcron: name=x\n@daily root date\n", "# dcron: name=x\n@hourly root uptime\n", 2)]
-    public async Task Two_files_cannot_give_the_same_name(string first, string second, int line)
+    public async Task Rejects_the_same_job_name_in_two_files(string first, string second, int line)
     {
         var (a, b) = (Write("a", first), Write("b", second));
 
@@ -95,7 +95,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task The_crontabs_of_all_users_are_not_imported_as_one_user()
+    public async Task Rejects_the_spool_directory_that_holds_the_crontabs_of_all_users()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no spool directory.");
         var file = Write("var/spool/cron/crontabs/joe", "@daily /bin/date\n");
@@ -108,7 +108,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
-    public async Task A_path_of_a_pipe_is_not_a_source()
+    public async Task Pruning_from_a_pipe_requires_the_source_option()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such paths.");
 
