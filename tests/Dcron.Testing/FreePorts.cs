@@ -4,19 +4,16 @@ using System.Net.Sockets;
 
 namespace Dcron.Testing;
 
-/// <summary>
-/// Ports of loopback for servers that a test starts, ends and starts again. The system gives clients ports above these (from 32768 on with
-/// Linux), so none is taken while its server is away, and each is given out once.
-/// </summary>
+/// <summary>Hands out each loopback port once, for servers that a test may restart. The range is below the ephemeral ports (32768 and up on Linux), so no client takes a port while its server is down.</summary>
 public static class FreePorts
 {
     private const int First = 10_000;
     private const int Count = 20_000;
 
-    // Test runs that go on side by side begin at different places.
+    // Concurrent test runs start at different offsets.
     private static int given = Random.Shared.Next(Count);
 
-    // Other programs of the suite choose from the same numbers: each holds the UDP port of a number for as long as it lives.
+    // Other test processes use the same range, so each process reserves a number by holding its UDP port until it exits.
     private static readonly ConcurrentBag<UdpClient> Claims = [];
 
     public static int Next()

@@ -3,10 +3,7 @@ using System.Text;
 
 namespace Dcron.Testing;
 
-/// <summary>
-/// Feeds a parser mutations of valid inputs. An input is a finding if the parser throws, allocates more than its cap, or hangs. The parser
-/// under test catches the exceptions by which it refuses input.
-/// </summary>
+/// <summary>Feeds a parser mutations of valid inputs. An input is a finding if the parser throws, exceeds the allocation limit or hangs. The callback must catch the exceptions that signal invalid input.</summary>
 /// <param name="corpus">Valid inputs.</param>
 /// <param name="parse">Returns whether the input was accepted.</param>
 public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> parse)
@@ -30,10 +27,10 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     /// <summary>For a parser of text. Bytes that are not UTF-8 arrive as replacement characters.</summary>
     public static Fuzzer OfText(IEnumerable<string> corpus, Func<string, bool> parse) => new([.. Utf8(corpus)], bytes => parse(Encoding.UTF8.GetString(bytes)));
 
-    /// <summary>The same inputs on every run.</summary>
+    /// <summary>Fuzzes with a fixed seed, so every run has the same inputs.</summary>
     public Task RunAsync(int inputs) => RunAsync(seed: 1, count => count < TestDepth.Share(inputs));
 
-    /// <summary>New inputs on every run, for this parser's share of the seconds in <c>CsCheck_Time</c>.</summary>
+    /// <summary>Fuzzes with a random seed, for this parser's share of the seconds in <c>CsCheck_Time</c>.</summary>
     /// <param name="parsers">How many parsers share the time.</param>
     public Task ExploreAsync(int parsers)
     {

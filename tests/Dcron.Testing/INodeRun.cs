@@ -2,7 +2,7 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.Testing;
 
-/// <summary>One life of a <see cref="TestNode"/>, from a start to its end.</summary>
+/// <summary>One run of a <see cref="TestNode"/>, from start to exit.</summary>
 public interface INodeRun : IAsyncDisposable
 {
     bool HasEnded { get; }

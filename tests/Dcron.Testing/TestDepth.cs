@@ -12,7 +12,7 @@ public static class TestDepth
 
     public static bool IsExploring => Chosen == "explore";
 
-    /// <summary>The share of a number of cases, or of a minimum that they must reach, that applies to this run.</summary>
+    /// <summary>Scales a case count, or a minimum that the cases must reach, to this run's depth.</summary>
     public static int Share(int full) => Chosen switch
     {
         "full" or "explore" => full,
@@ -20,7 +20,7 @@ public static class TestDepth
         _ => full / 10,
     };
 
-    /// <summary>Call it before <c>Sample</c>. CsCheck's own <c>seed</c> parameter fixes only the first value.</summary>
+    /// <summary>Makes the generator deterministic. Call it before <c>Sample</c>, whose <c>seed</c> parameter fixes only the first value.</summary>
     public static Gen<T> Seeded<T>(this Gen<T> values) => IsExploring ? values : new SeededGen<T>(values);
 
     private sealed class SeededGen<T>(Gen<T> values) : Gen<T>

@@ -5,16 +5,13 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.Testing;
 
-/// <summary>
-/// One real dcrond on loopback. It is a process, unless it is started with <c>InProcessNode.Of</c>. That is much cheaper, and suffices for
-/// a node that needs no kill, signal, shim, variable or metrics of its own.
-/// </summary>
+/// <summary>One real dcrond on loopback. It runs as a separate process unless it is started with <c>InProcessNode</c>, which is much cheaper and suffices if the node needs no kill, signals, shim, variables or metrics of its own.</summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    /// <summary>The default of test nodes: one that a busy machine starves is not downed. A crash is still noticed at once, by its closed port.</summary>
+    /// <summary>The default for test nodes, so that a node starved of CPU is not downed. A crash is still detected at once by its closed port.</summary>
     public const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m";
 
-    /// <summary>The product's default, for specs whose subject is failure detection.</summary>
+    /// <summary>The product's default, for specs that test failure detection.</summary>
     public const string DetectsPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
 
     private readonly Command command;
@@ -26,7 +23,7 @@ public sealed class TestNode : IAsyncDisposable
     {
         Dictionary<string, string?> variables = new()
         {
-            // Jobs have the variables of their node, and these are about the tests.
+            // Jobs inherit the node's environment, so remove the variables of the test harness.
             ["DCRON_PUBLISHED"] = null,
             ["DCRON_PACKED"] = null,
             ["DCRON_TEST_CACHE"] = null,
@@ -51,7 +48,7 @@ public sealed class TestNode : IAsyncDisposable
 
     public string Log => earlierLog + Run.Said;
 
-    /// <summary>Of this process and of those before it.</summary>
+    /// <summary>The shims of the current and all earlier runs of this node.</summary>
     public TestShims Shims { get; } = new();
 
     public int Id => Process.Id;
@@ -62,17 +59,17 @@ public sealed class TestNode : IAsyncDisposable
 
     public static INodeRun AsProcess(Command command) => command.Start();
 
-    /// <param name="settings">As for <c>--set</c>.</param>
+    /// <param name="settings">Values for <c>--set</c>.</param>
     public static TestNode Start(string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, params string[] configs) =>
         Start(AsProcess, name, port, httpPort, dataDir, settings, configs);
 
-    /// <param name="settings">As for <c>--set</c>.</param>
+    /// <param name="settings">Values for <c>--set</c>.</param>
     public static TestNode Start(
         Func<Command, INodeRun> start, string name, int port, int httpPort, string dataDir, IEnumerable<string> settings, params string[] configs) =>
         Start(start, name, port, httpPort, dataDir, settings, new Dictionary<string, string>(), configs);
 
-    /// <param name="settings">As for <c>--set</c>.</param>
-    /// <param name="environment">Variables beside those of this process.</param>
+    /// <param name="settings">Values for <c>--set</c>.</param>
+    /// <param name="environment">Variables to add to the inherited environment.</param>
     public static TestNode Start(
         Func<Command, INodeRun> start, string name, int port, int httpPort, string dataDir, IEnumerable<string> settings,
         IReadOnlyDictionary<string, string> environment, params string[] configs)
@@ -87,18 +84,18 @@ public sealed class TestNode : IAsyncDisposable
         return new TestNode(name, http, CommandOf(["dotnet", Program, .. arguments], environment), start) { Port = port };
     }
 
-    /// <summary>By the node.conf that init or join has written, at whatever address that says.</summary>
-    /// <param name="before">A command that runs the one behind it.</param>
+    /// <summary>Starts a node from the node.conf that <c>init</c> or <c>join</c> wrote, on the address configured there.</summary>
+    /// <param name="before">A wrapper command that runs dcrond.</param>
     public static TestNode StartAsSetUp(string name, string dataDir, HttpClient http, params string[] before) =>
         new(name, http, CommandOf([.. before, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"]));
 
-    /// <summary>With these arguments and no others.</summary>
+    /// <summary>Starts a node with exactly these arguments.</summary>
     public static TestNode StartWith(string name, HttpClient http, string[] arguments, IReadOnlyDictionary<string, string> environment) =>
         new(name, http, CommandOf(["dotnet", Program, .. arguments], environment));
 
     public static string Program => Path.Combine(Published, "dcrond.dll");
 
-    // The same specs run another release where this names the folder that ./build.sh publish filled.
+    // To test another release, set DCRON_PUBLISHED to the output directory of ./build.sh publish.
     private static string Published => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published ? Path.Combine(published, "dcrond") : AppContext.BaseDirectory;
 
     public static string Conf(string name) => Path.Combine(Published, "hocon", name);
@@ -116,7 +113,7 @@ public sealed class TestNode : IAsyncDisposable
     public Task UntilAnswersAsync(string path, string text) =>
         Until.SeenAsync($"{path} of {Name} contains {text}", () => Http.GetStringAsync(path), answer => answer.Contains(text, StringComparison.Ordinal));
 
-    /// <summary>kill -9. Its shim and its commands run on, as after a real crash.</summary>
+    /// <summary>Sends SIGKILL. The shim and the commands keep running, as after a real crash.</summary>
     public Task KillAsync() => Process.KillAsync();
 
     /// <param name="name">Such as <c>STOP</c>.</param>
@@ -125,18 +122,18 @@ public sealed class TestNode : IAsyncDisposable
     /// <summary>Sends the signal, and returns the exit code.</summary>
     public async Task<int> TerminateAsync(string signal = "TERM") => (await Run.StopAsync(signal)).ExitCode;
 
-    /// <summary>Waits until it exits by itself.</summary>
+    /// <summary>Waits for the node to exit by itself.</summary>
     public async Task<int> ExitCodeAsync() => (await Run.EndAsync()).ExitCode;
 
-    /// <summary>Starts it anew with the same settings.</summary>
-    /// <param name="how">Null: as before.</param>
+    /// <summary>Starts the node again with the same settings.</summary>
+    /// <param name="how">How to launch the node. Null to launch it as before.</param>
     public void Restart(Func<Command, INodeRun>? how = null)
     {
         start = how ?? start;
         (earlierLog, Run) = (Log, start(command));
     }
 
-    /// <summary>Stops it in an orderly way, starts it again, and waits until it is ready.</summary>
+    /// <summary>Shuts the node down gracefully, restarts it and waits until it is ready.</summary>
     public async Task RestartAsync()
     {
         Assert.True(await TerminateAsync() == 0, Log);
@@ -159,13 +156,13 @@ public sealed class TestNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // With the jobs that it runs: a killed node leaves them behind, and some sleep for long.
+        // Also kill the node's jobs, which would outlive it and may sleep for a long time.
         await Run.DisposeAsync();
         await Shims.DisposeAsync();
         Http.Dispose();
     }
 
-    // A busy machine may answer 503, which says: ask again.
+    // Retries on 503, which a node on a busy machine may return.
     private static async Task<HttpResponseMessage> AskAsync(Func<Task<HttpResponseMessage>> ask)
     {
         var since = TimeProvider.System.GetTimestamp();

@@ -2,10 +2,10 @@ using System.Net.Sockets;
 
 namespace Dcron.Testing;
 
-/// <summary>Polls real processes and servers until a condition holds. A server that does not answer yet counts as "not yet".</summary>
+/// <summary>Polls real processes and servers until a condition holds. Connection errors are retried.</summary>
 public static class Until
 {
-    /// <summary>The one timeout of every wait. Only a failing test waits this long.</summary>
+    /// <summary>The timeout of all waits. Only a failing test waits this long.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     /// <param name="what">The expected state, for the failure message.</param>
@@ -39,14 +39,14 @@ public static class Until
                 last = e.Message;
             }
 
-            // Judged by when the read began: a test process that was starved past its timeout gets one more look.
+            // Measure up to the start of the read, so that a test process starved past its timeout polls once more.
             var waited = clock.GetElapsedTime(began, readAt);
             if (waited >= Patience) Assert.Fail($"Timed out after {Patience.TotalSeconds:0} s waiting for: {what}. Last seen: {last}\n{evidence?.Invoke()}");
             await Task.Delay(PauseAfter(waited, clock.GetElapsedTime(readAt)), clock);
         }
     }
 
-    // Short waits end quickly. Long waits and expensive reads leave the processors to what is being tested.
+    // Poll quickly at first. Back off for long waits and expensive reads, to leave the CPU to the system under test.
     private static TimeSpan PauseAfter(TimeSpan waited, TimeSpan readTook) =>
         TimeSpan.FromMilliseconds(Math.Clamp(Math.Max(waited.TotalMilliseconds / 5, readTook.TotalMilliseconds), 5, 250));
 }

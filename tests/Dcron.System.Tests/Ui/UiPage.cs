@@ -6,28 +6,27 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>An open page. Whatever its console complained of fails the test when it is closed.</summary>
+/// <summary>An open browser page. Disposing it fails the test if the browser console logged errors.</summary>
 public sealed class UiPage : IAsyncDisposable
 {
-    // Blazor says so when the browser tells of an event, such as a field that loses the focus, after the element has been taken away by the click that
-    // caused it. Nobody notices, and a busy machine does it now and then.
+    // Blazor logs this harmless error when an event such as blur arrives after a click has removed its element. It happens occasionally on a busy machine.
     private const string OfAnElementThatIsGone = "There is no event handler associated with this event";
 
-    /// <summary>Shows a click that was lost because the page changed between press and release.</summary>
+    /// <summary>Records mouse events, to diagnose a click that was lost because the page changed between press and release.</summary>
     internal const string RecordMouseEvents = """
         window.mouseEvents = [];
         for (const type of ['mousedown', 'mouseup', 'click'])
           addEventListener(type, e => mouseEvents.push(`${type} on ${e.target.tagName} ${e.target.textContent.slice(0, 40)}`), true);
         """;
 
-    /// <summary>Otherwise axe would measure the contrast of colours that are still changing, and each click would wait for an animation.</summary>
+    /// <summary>Without this, axe would measure contrast while colours are still changing, and each click would wait for an animation.</summary>
     internal const string DisableTransitions = """
         const still = new CSSStyleSheet();
         still.replaceSync('*, ::before, ::after { transition: none !important; animation-duration: 0s !important; animation-delay: 0s !important; }');
         document.adoptedStyleSheets.push(still);
         """;
 
-    // Nobody looks at the screenshots of CI.
+    // CI skips screenshots, which are only for manual review.
     private static readonly bool TakesScreenshots = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null;
 
     private readonly Uri node;
@@ -47,10 +46,10 @@ public sealed class UiPage : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>Set by tests that take the node away from under the page: then its console has a right to complain.</summary>
+    /// <summary>Set by tests that disconnect the page from its node, which causes console errors.</summary>
     public bool MayComplain { get; set; }
 
-    /// <summary>All that the node sends over the circuits that are opened from now on.</summary>
+    /// <summary>Records the frames that the node sends over circuits opened after this call.</summary>
     public ConcurrentQueue<string> Record()
     {
         var sent = new ConcurrentQueue<string>();
@@ -58,7 +57,7 @@ public sealed class UiPage : IAsyncDisposable
         return sent;
     }
 
-    /// <summary>Goes there within the circuit, as a link does, and waits for a text that the page before did not have.</summary>
+    /// <summary>Navigates within the circuit, as a link does, and waits for text that the previous page did not contain.</summary>
     public async Task MoveAsync(string address, string text)
     {
         await Page.EvaluateAsync("address => Blazor.navigateTo(address)", address);
@@ -69,7 +68,7 @@ public sealed class UiPage : IAsyncDisposable
 
     public string UrlOf(string address) => new Uri(node, address).AbsoluteUri;
 
-    /// <summary>Goes there, and waits until the page answers to clicks.</summary>
+    /// <summary>Loads the page and waits until it is interactive.</summary>
     public async Task GoAsync(string address)
     {
         await Page.GotoAsync(UrlOf(address));
@@ -90,8 +89,8 @@ public sealed class UiPage : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the page has gone there by itself; where it has not, what it says instead tells why. WaitForURLAsync would miss a page that goes while it begins to wait.</summary>
-    /// <param name="address">Below the node's, without a slash before it; <c>*</c> is any text.</param>
+    /// <summary>Waits for the URL, and reports the page's text on failure. Playwright's WaitForURLAsync can miss a navigation that happens as the wait begins.</summary>
+    /// <param name="address">Relative to the node's URL, without a leading slash. <c>*</c> matches any text.</param>
     public async Task UntilAtAsync(string address)
     {
         try
@@ -104,17 +103,17 @@ public sealed class UiPage : IAsyncDisposable
         }
     }
 
-    /// <summary>Loads it again as its own script does, when the node has been away or another zone is chosen.</summary>
+    /// <summary>Reloads the page as its own script does after a node outage or a time zone change.</summary>
     public async Task ReloadAsync()
     {
         await Page.EvaluateAsync("() => { delete document.documentElement.dataset.live; setTimeout(dcron.reload); }");
         await UntilLiveAsync();
     }
 
-    /// <summary>The first element whose role and name these are.</summary>
+    /// <summary>The first element with this ARIA role and accessible name.</summary>
     public ILocator Named(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
 
-    /// <summary>Chooses a label in the header; empty for all jobs.</summary>
+    /// <summary>Selects the label filter in the header. An empty label selects all jobs.</summary>
     public async Task ChooseLabelAsync(string label)
     {
         await Page.Locator(".scope").BlurAsync();
@@ -126,14 +125,14 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>Opens every collapsed section of the job form.</summary>
     public Task OpenSectionsAsync() => Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(section => section.open = true)");
 
-    /// <summary>Writes into the last field of this name, and presses Enter there.</summary>
+    /// <summary>Fills the last field with this label and presses Enter.</summary>
     public async Task EnterAsync(string label, string text)
     {
         await Page.GetByLabel(label).Last.FillAsync(text);
         await Page.GetByLabel(label).Last.PressAsync("Enter");
     }
 
-    /// <summary>Asserts that the tab key stops at all that invites a click. Charts say the same elsewhere, and a year has the arrows.</summary>
+    /// <summary>Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown elsewhere, and the year view, which uses the arrow keys.</summary>
     public async Task AssertKeysReachAllAsync() => Assert.Empty(await Page.EvaluateAsync<string[]>("""
         () => {
           const invites = e => e.matches('a[href], button, input, select, textarea') || getComputedStyle(e).cursor === 'pointer';
@@ -153,16 +152,12 @@ public sealed class UiPage : IAsyncDisposable
         await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
     }
 
-    /// <summary>Puts a picture of the whole page among the screenshots.</summary>
     public Task ShootAsync(string name, bool fullPage = false) => TakesScreenshots
         ? Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), FullPage = fullPage })
         : Task.CompletedTask;
 
-    /// <summary>
-    /// Takes pictures of the page as it is now, light and dark, on a desk and on a phone, and asserts that all can use it: axe finds nothing, the
-    /// focus is seen, and nothing scrolls sideways, not at a zoom of 200 % either.
-    /// </summary>
-    /// <param name="isMainPage">Otherwise CI runs axe only in the light theme on a desktop, because each run takes a second.</param>
+    /// <summary>Takes screenshots in both themes at desktop and phone sizes. Asserts that axe finds no violations, that focus is visible, and that the page does not scroll horizontally, even at 200 % zoom.</summary>
+    /// <param name="isMainPage">If false, CI runs axe only in the light theme on a desktop, because each run takes a second.</param>
     public async Task AssertEveryLookAsync(string name, bool isMainPage = false)
     {
         var checksDark = isMainPage || TakesScreenshots;
@@ -184,7 +179,7 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown first.</summary>
     public async Task AssertAccessibleAsync()
     {
-        // Once for each document, and only what is wrong is described: the rest would cost more than looking does.
+        // For speed, load axe once per document and request details only for violations.
         if (await Page.EvaluateAsync<bool>("!window.axe")) await Page.EvaluateAsync($"() => {{ {new BundledAxeScriptProvider().GetScript()}\n}}");
         var serious = await Page.EvaluateAsync<string[]>("""
             async () => {
@@ -199,10 +194,10 @@ public sealed class UiPage : IAsyncDisposable
         Assert.True(serious.Length == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
     }
 
-    /// <summary>Asserts that whoever uses the keys sees where they are: a line around each link and button, a frame around each field.</summary>
+    /// <summary>Asserts that keyboard focus is visible: an outline on each link and button, and a border on each field.</summary>
     public async Task AssertFocusIsSeenAsync()
     {
-        // A dialog whose edges get the focus has the node move it back, a moment later: perhaps while the test types into another field.
+        // Suppress the dialog's focus trap. The node would move the focus back later, possibly while the test types into another field.
         await Page.EvaluateAsync("""
             () => addEventListener('focus', window.keepFocus = e => e.target.matches?.('.mud-dialog-container div') && e.stopPropagation(), true)
             """);

@@ -7,7 +7,7 @@ public sealed record Command(string Program, params string[] Arguments)
 {
     public string Folder { get; init; } = Repository.Root;
 
-    /// <summary>Over those of the tests; null takes one away.</summary>
+    /// <summary>Overrides of the test process's environment. A null value removes the variable.</summary>
     public Dictionary<string, string?> Variables { get; init; } = [];
 
     public TimeSpan Patience { get; init; } = Until.Patience;
@@ -32,7 +32,7 @@ public sealed record Command(string Program, params string[] Arguments)
         return await running.EndAsync();
     }
 
-    /// <summary>Fails the test unless it ends with 0.</summary>
+    /// <summary>Runs the command and asserts that it exits with 0.</summary>
     /// <returns>Its standard output.</returns>
     public async Task<string> OutputAsync()
     {

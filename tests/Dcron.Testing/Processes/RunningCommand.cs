@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Dcron.Testing.Processes;
 
-/// <summary>A process that a test has started. Disposing kills it with all below it.</summary>
+/// <summary>A process that a test started. Disposing it kills the whole process tree.</summary>
 public sealed class RunningCommand : INodeRun
 {
     private readonly ConcurrentQueue<(bool IsError, string Text)> lines = new();
@@ -30,7 +30,7 @@ public sealed class RunningCommand : INodeRun
     /// <summary>Standard output so far.</summary>
     public string Out => TextOf(isError: false);
 
-    /// <summary>Waits until it has written this, and fails as soon as it never will.</summary>
+    /// <summary>Waits until the process prints the text, and fails as soon as its output ends without it.</summary>
     public async Task SaysAsync(string text)
     {
         await Until.SeenAsync($"'{text}' from {command}", () => Task.FromResult(Said), said => read.IsCompleted || Has(said));
@@ -42,7 +42,7 @@ public sealed class RunningCommand : INodeRun
     /// <param name="signal">Such as <c>STOP</c>.</param>
     public Task SignalAsync(string signal) => new Command("sh", "-c", $"kill -{signal} {Id}").RunAsync();
 
-    /// <summary>Sends a signal, and waits for the end.</summary>
+    /// <summary>Sends a signal and waits for the process to exit.</summary>
     public async Task<Ended> StopAsync(string signal = "TERM", TimeSpan? within = null)
     {
         await SignalAsync(signal);
@@ -56,7 +56,7 @@ public sealed class RunningCommand : INodeRun
         return EndAsync();
     }
 
-    /// <summary>Waits for the end of its output too, which a child that it leaves behind may hold open.</summary>
+    /// <summary>Waits for the exit and for the end of the output, which a leftover child process may hold open.</summary>
     public async Task<Ended> EndAsync(TimeSpan? within = null)
     {
         try

@@ -2,17 +2,14 @@ using System.Diagnostics;
 
 namespace Dcron.Testing.Processes;
 
-/// <summary>
-/// The shims of one test's nodes. A shim outlives a killed node and is then no descendant of the test, so it is found by a variable that it
-/// inherits. Disposing kills them with their commands. Finds none outside Linux.
-/// </summary>
+/// <summary>Tracks the shims of one test's nodes, on Linux only. A shim that outlives its killed node is no longer the test's descendant, so it is identified by an inherited variable. Disposing kills the shims and their commands.</summary>
 public sealed class TestShims : IAsyncDisposable
 {
     public const string Variable = "TEST_SHIM_OWNER";
 
     public string Value { get; } = $"{Guid.NewGuid():n}";
 
-    /// <summary>The process IDs of those that run now.</summary>
+    /// <summary>The process IDs of the running shims.</summary>
     public IReadOnlyList<int> Running => Visit(_ => { });
 
     public Task UntilNoneAsync() => Until.SeenAsync("no shim remains", () => Task.FromResult(string.Join(' ', Running)), ids => ids.Length == 0);

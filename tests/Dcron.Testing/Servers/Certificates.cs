@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Dcron.Testing.Servers;
 
-/// <summary>An authority, and a certificate for 127.0.0.1 that it signed; made by openssl in a temporary folder.</summary>
+/// <summary>A CA and a server certificate for 127.0.0.1, created by openssl in a temporary directory.</summary>
 public sealed class Certificates : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("etcd-tls-");
@@ -26,7 +26,7 @@ public sealed class Certificates : IDisposable
         return made;
     }
 
-    /// <summary>A client's certificate that an intermediate authority signed, whose own is behind it in the same file.</summary>
+    /// <summary>Creates a client certificate signed by an intermediate CA. The certificate file contains both.</summary>
     public async Task<(string Certificate, string Key)> MakeClientAsync()
     {
         await File.WriteAllTextAsync(InFolder("may-sign"), "basicConstraints=critical,CA:TRUE\n");

@@ -3,12 +3,12 @@ namespace Dcron.Testing.Servers;
 /// <summary>How the etcd processes of a test are started.</summary>
 public sealed record EtcdOptions
 {
-    /// <summary>The database's quota in bytes; null: etcd's default of 2 GiB.</summary>
+    /// <summary>The database quota in bytes. Null for etcd's default of 2 GiB.</summary>
     public long? QuotaBytes { get; init; }
 
-    /// <summary>The certificates to serve TLS with; null: plain HTTP.</summary>
+    /// <summary>The server's TLS certificates. Null for plain HTTP.</summary>
     public Certificates? Tls { get; init; }
 
-    /// <summary>Further arguments of the etcd command.</summary>
+    /// <summary>Additional command-line arguments for etcd.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 }

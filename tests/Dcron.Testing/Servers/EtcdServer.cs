@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Testing.Servers;
 
-/// <summary>One etcd process on loopback, with its data in a temporary folder. It can be killed, stopped and started again.</summary>
+/// <summary>One etcd process on loopback, with its data in a temporary directory. It can be killed, frozen and restarted.</summary>
 public sealed partial class EtcdServer : IAsyncDisposable
 {
     private const int Kill9 = 9;
@@ -28,10 +28,10 @@ public sealed partial class EtcdServer : IAsyncDisposable
 
     public string Endpoint => $"{(options.Tls is null ? "http" : "https")}://127.0.0.1:{clientPort}";
 
-    /// <summary>name=address, as --initial-cluster wants it.</summary>
+    /// <summary>This member's <c>name=address</c> entry for <c>--initial-cluster</c>.</summary>
     public string Peer => $"{Name}=http://127.0.0.1:{peerPort}";
 
-    /// <summary>Starts a server of its own and waits until it serves.</summary>
+    /// <summary>Starts a single-member cluster and waits until it is ready.</summary>
     public static async Task<EtcdServer> StartAsync(EtcdOptions? options = null)
     {
         var server = new EtcdServer("m1", options ?? new EtcdOptions());
@@ -40,7 +40,7 @@ public sealed partial class EtcdServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Starts the process; with the data it had, if it ran before.</summary>
+    /// <summary>Starts the process, keeping any data from a previous run.</summary>
     public void Launch(string cluster)
     {
         var start = new ProcessStartInfo("etcd") { RedirectStandardError = true, RedirectStandardOutput = true, UseShellExecute = false };
@@ -62,7 +62,7 @@ public sealed partial class EtcdServer : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
-    /// <summary>Waits until a read is answered, which needs a leader.</summary>
+    /// <summary>Waits until a read succeeds, which requires a leader.</summary>
     public async Task ReadyAsync()
     {
         using var probe = new Probe(Endpoint, options.Tls);
@@ -73,22 +73,22 @@ public sealed partial class EtcdServer : IAsyncDisposable
         }
     }
 
-    /// <summary>kill -9.</summary>
+    /// <summary>Sends SIGKILL and waits for the exit.</summary>
     public async Task KillAsync()
     {
         Signal(Kill9);
         await process!.WaitForExitAsync();
     }
 
-    /// <summary>SIGSTOP: connections stay open, and nothing answers.</summary>
+    /// <summary>Sends SIGSTOP, so connections stay open but get no response.</summary>
     public void Freeze()
     {
         Signal(Stop);
-        // On a busy machine some of its threads go on for a moment, and may still answer.
+        // On a busy machine, some threads keep running briefly and may still respond.
         SpinWait.SpinUntil(IsStopped);
     }
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Thaw() => Signal(Continue);
 
     public async ValueTask DisposeAsync()
@@ -98,7 +98,7 @@ public sealed partial class EtcdServer : IAsyncDisposable
         folder.Delete(recursive: true);
     }
 
-    // What follows the name of a thread, which is in brackets, begins with its state.
+    // In a thread's stat file, the state follows the name, which is in parentheses.
     private bool IsStopped()
     {
         try
@@ -107,7 +107,7 @@ public sealed partial class EtcdServer : IAsyncDisposable
         }
         catch (IOException)
         {
-            return false; // one of them has just ended
+            return false; // A thread has just exited.
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Dcron.Testing.Servers;
 
-/// <summary>The last lines of a log, for the message of a test that fails.</summary>
+/// <summary>Keeps the last lines of a log for test failure messages.</summary>
 public sealed class LastLines(int keep)
 {
     private readonly Queue<string> lines = new();

@@ -6,7 +6,7 @@ using Grpc.Net.Client;
 
 namespace Dcron.Testing.Servers;
 
-/// <summary>A bare client of one server, apart from the plugin under test.</summary>
+/// <summary>A raw gRPC client for one etcd server, independent of the plugin under test.</summary>
 public sealed class Probe : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
@@ -27,7 +27,7 @@ public sealed class Probe : IDisposable
     public Auth.AuthClient Auth => new(channel);
     public Maintenance.MaintenanceClient Maintenance => new(channel);
 
-    /// <summary>All keys that begin with a text, with their values.</summary>
+    /// <summary>Returns all keys with this prefix, and their values.</summary>
     public async Task<IReadOnlyList<Mvccpb.KeyValue>> KeysAsync(string prefix)
     {
         var start = ByteString.CopyFromUtf8(prefix);
@@ -36,7 +36,7 @@ public sealed class Probe : IDisposable
         return (await Kv.RangeAsync(new RangeRequest { Key = start, RangeEnd = ByteString.CopyFrom(end) })).Kvs;
     }
 
-    /// <summary>Whether a read is answered now; waits a little where it is not.</summary>
+    /// <summary>Returns whether a read succeeds, after a short delay if it fails.</summary>
     public async Task<bool> AnswersAsync(CancellationToken stop)
     {
         try
@@ -45,7 +45,7 @@ public sealed class Probe : IDisposable
             await Kv.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("ready") }, deadline: until, cancellationToken: stop);
             return true;
         }
-        // With authentication on it serves, too: it says that it wants a user.
+        // An authentication error also proves that the server is up.
         catch (RpcException e) when (e.Status.Detail.Contains("user name is empty", StringComparison.Ordinal))
         {
             return true;
