@@ -22,17 +22,17 @@ public sealed class AnsiTextSpec
     public void Shows_a_line_as_a_terminal_does(string written, string shown) => Assert.Equal(shown, Tell(written).Single());
 
     [Fact]
-    public void Takes_text_that_is_cut_anywhere()
+    public void Handles_text_split_at_any_position()
     {
         const string Written = "one\n\e[1;31mtwo\e[0m\r\nthree";
         for (var cut = 0; cut <= Written.Length; cut++) Assert.Equal(["one", "<bold ansi-red>two", "three"], Tell(Written[..cut], Written[cut..]));
     }
 
     [Fact]
-    public void Leaves_out_the_rest_of_an_endless_line() => Assert.Equal(new string('x', AnsiText.MaxInLine) + "…", Tell(new string('x', 50_000)).Single());
+    public void Truncates_an_overlong_line() => Assert.Equal(new string('x', AnsiText.MaxInLine) + "…", Tell(new string('x', 50_000)).Single());
 
     [Fact]
-    public void Forgets_the_first_of_endless_lines()
+    public void Drops_the_oldest_lines_beyond_the_limits()
     {
         var text = new AnsiText();
         for (var i = 0; i < 3 * AnsiText.MaxLines; i++) text.Add($"line {i}\n");

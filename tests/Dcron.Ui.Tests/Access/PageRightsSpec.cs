@@ -9,7 +9,7 @@ public sealed class PageRightsSpec
     private static readonly Type[] Components = [.. typeof(Routes).Assembly.GetTypes().Where(typeof(IComponent).IsAssignableFrom)];
 
     [Fact]
-    public void Every_page_names_its_right_and_has_a_row()
+    public void Every_page_declares_the_right_listed_in_PageRights()
     {
         var pages = from page in Components
                     from route in page.GetCustomAttributes<RouteAttribute>()
@@ -19,7 +19,7 @@ public sealed class PageRightsSpec
     }
 
     [Fact]
-    public void No_component_takes_what_is_bound_to_no_caller() => Assert.Empty(
+    public void No_component_injects_a_service_that_is_not_scoped_to_the_caller() => Assert.Empty(
         from component in Components
         from taken in component.GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
         where taken.GetCustomAttribute<InjectAttribute>() is { } inject

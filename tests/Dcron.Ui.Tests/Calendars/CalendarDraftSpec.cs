@@ -22,20 +22,20 @@ public sealed class CalendarDraftSpec
     }
 
     [Fact]
-    public void Loses_nothing_of_a_calendar_also_where_a_browser_has_kept_it() =>
+    public void Round_trips_a_calendar_through_browser_storage() =>
         Assert.Equal(whole, JsonSerializer.Deserialize<CalendarDraft>(JsonSerializer.Serialize(CalendarDraft.Of(whole)))!.Read(whole.Name, out _));
 
     [Theory]
     [InlineData("billing")]
     [InlineData("team=a\nteam=b")]
-    public void Makes_no_blackout_of_other_jobs_than_were_meant(string labels)
+    public void Rejects_a_blackout_with_malformed_or_duplicate_labels(string labels)
     {
         Assert.Null(new CalendarDraft { IsBlackout = true, Labels = labels }.Read(whole.Name, out var problems));
         Assert.Equal("appliesTo", Assert.Single(problems).Field);
     }
 
     [Fact]
-    public void Marks_a_window_on_the_days_that_it_touches_in_the_zone()
+    public void Marks_the_local_days_that_a_window_overlaps()
     {
         var week = YearView.Days(2028).SkipWhile(day => day < new DateOnly(2028, 2, 29)).Take(8);
 

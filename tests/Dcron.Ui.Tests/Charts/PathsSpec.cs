@@ -15,10 +15,10 @@ public sealed class PathsSpec
     [InlineData(3, "-296 0 320 60")]
     [InlineData(40, "0 0 320 60")]
     [InlineData(50, "0 0 400 60")]
-    public void Draws_a_few_runs_as_narrow_as_many_and_the_latest_at_the_right(int runs, string viewBox) => Assert.Equal(viewBox, LengthChart.ViewBox(runs));
+    public void Bars_keep_their_width_and_align_right_with_few_runs(int runs, string viewBox) => Assert.Equal(viewBox, LengthChart.ViewBox(runs));
 
     [Fact]
-    public void Bars_stand_on_each_other_and_a_single_failure_is_seen()
+    public void Bars_are_stacked_and_a_single_failure_stays_visible()
     {
         var steps = new[] { Step(0, 0), Step(1, 5, (Outcome.Succeeded, 994), (Outcome.Failed, 1)) };
 
@@ -29,7 +29,7 @@ public sealed class PathsSpec
     }
 
     [Fact]
-    public void One_job_an_hour_does_not_look_like_a_storm() => Assert.Equal(4, BarPaths.Max([Step(0, 1)]));
+    public void The_bar_scale_has_a_minimum_of_four() => Assert.Equal(4, BarPaths.Max([Step(0, 1)]));
 
     [Theory]
     [InlineData(1, 1000, 1)]
@@ -37,10 +37,10 @@ public sealed class PathsSpec
     [InlineData(100, 1000, 4)]
     [InlineData(1000, 1000, 5)]
     [InlineData(1, 4, 3)]
-    public void Cells_are_deeper_by_the_logarithm(int count, int most, int depth) => Assert.Equal(depth, HeatPaths.Depth(count, most));
+    public void Cell_shading_is_logarithmic(int count, int most, int depth) => Assert.Equal(depth, HeatPaths.Depth(count, most));
 
     [Fact]
-    public void Cells_are_red_as_far_as_runs_failed()
+    public void Cells_are_red_in_proportion_to_failed_runs()
     {
         var paths = HeatPaths.Of([Step(0, 0, (Outcome.Succeeded, 3), (Outcome.Failed, 1)), Step(1, 0, (Outcome.Lost, 1))]).ToDictionary(p => p.Kind, p => p.Path);
 
@@ -49,7 +49,7 @@ public sealed class PathsSpec
     }
 
     [Fact]
-    public void Steps_joined_add_up_and_keep_the_worst_lateness()
+    public void Merged_steps_sum_their_counts_and_keep_the_worst_lateness()
     {
         var late = new ChartLateness(TimeSpan.Zero, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2));
         var steps = new[] { Step(0, 1, (Outcome.Succeeded, 2)), Step(1, 2, (Outcome.Succeeded, 3), (Outcome.Lost, 1)), Step(2, 4) };

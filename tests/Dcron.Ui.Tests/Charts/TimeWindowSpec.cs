@@ -17,7 +17,7 @@ public sealed class TimeWindowSpec
     private static readonly Viewer Berlin = new("system", Dark: false, "Europe/Berlin");
 
     [Fact]
-    public void Is_today_where_the_viewer_is_unless_the_address_says_otherwise()
+    public void Defaults_to_today_in_the_viewer_time_zone()
     {
         var today = TimeWindow.Of(null, null, null, Now, Berlin)!;
 
@@ -30,10 +30,10 @@ public sealed class TimeWindowSpec
     [InlineData("2026-03-29", 23)]
     [InlineData("2026-10-25", 25)]
     [InlineData("2026-10-26", 24)]
-    public void A_day_has_the_hours_that_it_has(string day, int hours) => Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Of(day, null, null, Now, Berlin)!.Length);
+    public void Day_length_follows_DST_changes(string day, int hours) => Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Of(day, null, null, Now, Berlin)!.Length);
 
     [Fact]
-    public void A_day_that_begins_an_hour_late_begins_then()
+    public void A_day_starts_at_one_when_DST_skips_midnight()
     {
         var beirut = new Viewer("system", Dark: false, "Asia/Beirut");
         var day = TimeWindow.Of("2026-03-29", null, null, Now, beirut)!;
@@ -43,7 +43,7 @@ public sealed class TimeWindowSpec
     }
 
     [Fact]
-    public void Leads_to_its_neighbours_closer_and_back()
+    public void Links_to_adjacent_narrower_and_wider_windows()
     {
         var day = TimeWindow.Of("2026-11-24", null, null, Now, Berlin)!;
         Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.Before, day.After));
@@ -58,7 +58,7 @@ public sealed class TimeWindowSpec
     }
 
     [Fact]
-    public void Has_the_hours_of_a_zone_that_is_half_an_hour_off()
+    public void Aligns_hours_in_a_zone_with_a_half_hour_offset()
     {
         var kolkata = Berlin with { Zone = "Asia/Kolkata" };
         var day = TimeWindow.Of("2026-11-24", null, null, Now, kolkata)!;
@@ -68,7 +68,7 @@ public sealed class TimeWindowSpec
     }
 
     [Fact]
-    public void Knows_what_was_due_in_it_and_still_runs()
+    public void Lists_running_executions_that_were_due_in_the_window()
     {
         var hour = TimeWindow.Of(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
         var picture = JobReadModel.Of(
@@ -94,5 +94,5 @@ public sealed class TimeWindowSpec
     [InlineData("0001-01-01", null, null)]
     [InlineData(null, "2026-11-24T14:00", null)]
     [InlineData(null, null, "")]
-    public void Knows_what_is_no_time(string? day, string? hour, string? minute) => Assert.Null(TimeWindow.Of(day, hour, minute, Now, Berlin));
+    public void Rejects_an_invalid_date_or_time(string? day, string? hour, string? minute) => Assert.Null(TimeWindow.Of(day, hour, minute, Now, Berlin));
 }

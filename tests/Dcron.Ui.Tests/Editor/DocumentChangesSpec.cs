@@ -19,7 +19,7 @@ public sealed class DocumentChangesSpec
     }
 
     [Fact]
-    public void Puts_the_changes_of_one_on_top_of_those_of_another()
+    public void Applies_changes_on_top_of_a_concurrent_edit()
     {
         var mine = DocumentChanges.Between(Read(Before), Read(Before.Replace("\"x\"", "\"y\"", StringComparison.Ordinal).Replace(",\"retry\":{\"attempts\":3}", "", StringComparison.Ordinal)));
         var theirs = Read(Before.Replace("0 3", "0 5", StringComparison.Ordinal));
@@ -30,7 +30,7 @@ public sealed class DocumentChangesSpec
     }
 
     [Fact]
-    public void Finds_nothing_between_equal_documents() => Assert.Empty(DocumentChanges.Between(Read(Before), Read(Before)));
+    public void Equal_documents_have_no_changes() => Assert.Empty(DocumentChanges.Between(Read(Before), Read(Before)));
 
     private static JsonObject Read(string json) => (JsonObject)JsonNode.Parse(json)!;
 }

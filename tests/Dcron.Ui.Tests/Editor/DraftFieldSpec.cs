@@ -15,7 +15,7 @@ public sealed class DraftFieldSpec
     [InlineData("save")]
     [InlineData("debounce")]
     [InlineData("blur")]
-    public async Task A_render_loses_nothing_that_was_just_typed(string then)
+    public async Task A_render_does_not_discard_pending_input(string then)
     {
         var draft = await TypeAsync<DraftField>((field, text) => field.Type(text), "10m", then, new() { ["Path"] = "timeout", ["Label"] = "Timeout" });
         Assert.Equal("10m", draft.Text("timeout"));

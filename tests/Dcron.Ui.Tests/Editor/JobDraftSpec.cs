@@ -18,7 +18,7 @@ public sealed class JobDraftSpec
         """;
 
     [Fact]
-    public void Says_in_yaml_what_the_form_was_given()
+    public void Form_edits_appear_in_the_YAML()
     {
         var draft = JobDraft.New();
 
@@ -32,7 +32,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Shows_in_the_form_what_the_yaml_says()
+    public void YAML_edits_appear_in_the_form()
     {
         var draft = JobDraft.New();
 
@@ -45,7 +45,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Keeps_what_the_form_does_not_know()
+    public void Preserves_fields_that_the_form_does_not_show()
     {
         var draft = JobDraft.New();
         draft.Write(Backup + "retry:\n  attempts: 3\n  jitter: 0.5\nsomething: new\n");
@@ -71,7 +71,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Leaves_out_an_object_that_has_lost_its_last_field()
+    public void Removes_an_object_when_its_last_field_is_cleared()
     {
         var draft = JobDraft.New();
         draft.Write(Backup);
@@ -83,7 +83,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Stays_without_times_of_its_own_while_the_jobs_before_it_are_not_said_yet()
+    public void Remains_a_dependent_job_while_its_upstream_list_is_empty()
     {
         var draft = JobDraft.New();
         draft.Write("name: load\nafter: {jobs: [extract], on: failure}\n");
@@ -96,7 +96,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Leaves_yaml_alone_that_somebody_has_not_finished()
+    public void Form_edits_do_not_overwrite_incomplete_YAML()
     {
         var draft = JobDraft.New();
         draft.Write("name: [");
@@ -108,7 +108,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Has_what_is_being_typed_when_it_is_asked_to_be_complete()
+    public void Finish_applies_only_the_latest_pending_input()
     {
         var draft = JobDraft.New();
         draft.Typing("name", () => draft.Set("name", "back"));
@@ -122,7 +122,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Takes_the_name_of_a_line_until_somebody_gives_another()
+    public void Uses_the_crontab_line_name_until_the_user_sets_one()
     {
         var draft = JobDraft.New();
         draft.TakeLine(Line("b"));
@@ -156,7 +156,7 @@ public sealed class JobDraftSpec
     [InlineData("", "A job must be a YAML mapping")]
     [InlineData("- name: a", "A job must be a YAML mapping")]
     [InlineData("name: a\n---\nname: b", "The YAML contains multiple documents")]
-    public void Goes_on_showing_the_last_document_while_the_yaml_cannot_be_read(string yaml, string why)
+    public void Keeps_the_last_valid_document_while_the_YAML_is_invalid(string yaml, string why)
     {
         var draft = JobDraft.New();
         draft.Write(Backup);
@@ -170,7 +170,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Refuses_another_name_for_the_job_that_is_edited()
+    public void Rejects_renaming_an_existing_job()
     {
         var draft = JobDraft.New();
         draft.Write(Backup);
@@ -204,7 +204,7 @@ public sealed class JobDraftSpec
     [InlineData("é 🎉 <b>&amp;</b>")]
     [InlineData("🎉\nb")]
     [InlineData("%d {{x}} [y] !z |")]
-    public void Reads_every_text_back_from_its_yaml(string text)
+    public void Round_trips_any_text_through_YAML(string text)
     {
         var draft = JobDraft.New();
         draft.Set("work.command", text);
@@ -217,7 +217,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Writes_a_script_as_the_lines_that_it_has()
+    public void Writes_a_multiline_script_as_a_literal_block()
     {
         var draft = JobDraft.New();
 
@@ -227,14 +227,14 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Begins_in_the_zone_of_whoever_writes_it()
+    public void A_new_draft_uses_the_viewer_time_zone()
     {
         Assert.Equal("timezone: Europe/Berlin\nwork:\n  kind: shell\n", JobDraft.New("Europe/Berlin").Yaml);
         Assert.Equal("work:\n  kind: shell\n", JobDraft.New("UTC").Yaml);
     }
 
     [Fact]
-    public void Says_that_a_name_is_taken_before_anything_is_saved()
+    public void Reports_a_duplicate_name_before_saving()
     {
         var draft = JobDraft.New(isTaken: name => name.Value == "backup");
 
@@ -246,7 +246,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Knows_which_of_the_jobs_before_it_do_not_exist()
+    public void Lists_upstream_jobs_that_do_not_exist()
     {
         var draft = JobDraft.New();
         draft.Write("name: report\nafter: {jobs: [load, extarct, Not A Name]}\nwork: {kind: noop}\n");
@@ -255,7 +255,7 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Copies_a_job_under_a_name_of_its_own()
+    public void Copies_a_job_under_a_new_name()
     {
         var draft = JobDraft.New();
         draft.Write(Backup);

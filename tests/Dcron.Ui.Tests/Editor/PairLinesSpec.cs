@@ -55,7 +55,7 @@ public sealed class PairLinesSpec
     [Theory]
     [InlineData("two")]
     [InlineData("NaN")]
-    public void A_word_among_numbers_is_left_to_the_rules(string word)
+    public void Validation_reports_a_non_numeric_item_in_a_number_list(string word)
     {
         var draft = Draft(Job);
 

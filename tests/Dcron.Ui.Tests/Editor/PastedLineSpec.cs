@@ -9,7 +9,7 @@ public sealed class PastedLineSpec
     [InlineData("0 3 * * * root /srv/run.sh", "root", "/srv/run.sh", "Runs as root, the user named in the line")]
     [InlineData("0 3 * * * /srv/run.sh -x", null, "/srv/run.sh -x", "Runs as the node's user")]
     [InlineData("SHELL=/bin/bash\n0 3 * * * bash -c date", null, "bash -c date", "Runs as the node's user")]
-    public void Finds_out_who_runs_the_command_and_says_so(string line, string? user, string command, string note)
+    public void Detects_and_reports_the_user_that_runs_the_command(string line, string? user, string command, string note)
     {
         var pasted = PastedLine.Read(line, "Europe/Berlin");
 
@@ -18,7 +18,7 @@ public sealed class PastedLineSpec
     }
 
     [Fact]
-    public void Asks_where_a_word_can_be_the_account_or_the_command()
+    public void Asks_when_a_word_could_be_the_user_or_the_command()
     {
         const string line = "0 3 * * * joe /srv/run.sh";
         var asking = PastedLine.Read(line, "UTC");
@@ -36,7 +36,7 @@ public sealed class PastedLineSpec
     [InlineData("61 3 * * * joe /srv/run.sh", "'61' is not a valid minute")]
     [InlineData("0 0 3 * * * root date", "write '0 3 * * *'")]
     [InlineData("MAILTO=joe", "it has no command")]
-    public void Says_why_a_line_makes_no_job(string line, string note)
+    public void Explains_why_a_line_is_not_a_valid_job(string line, string note)
     {
         var pasted = PastedLine.Read(line, "UTC");
 
@@ -47,5 +47,5 @@ public sealed class PastedLineSpec
     [Theory]
     [InlineData("0 3 * * * joe /srv/run.sh\n61 * * * * x")]
     [InlineData("@daily a\n@daily b\n")]
-    public void Takes_several_lines_for_what_they_are(string text) => Assert.Equal(new PastedLine(null, 2, null), PastedLine.Read(text, "UTC"));
+    public void Counts_multiple_lines_instead_of_creating_a_job(string text) => Assert.Equal(new PastedLine(null, 2, null), PastedLine.Read(text, "UTC"));
 }

@@ -18,7 +18,7 @@ public sealed class JobWordsSpec
     [InlineData(Outcome.Failed, "bad")]
     [InlineData(Outcome.TimedOut, "bad")]
     [InlineData(Outcome.Lost, "bad")]
-    public void Warns_of_a_job_whose_last_run_failed_and_of_no_other(Outcome last, string kind)
+    public void Status_is_bad_only_if_the_last_run_failed(Outcome last, string kind)
     {
         var name = JobId.Of("a");
         var job = new JobView(
@@ -39,7 +39,7 @@ public sealed class JobWordsSpec
         flaps, RecentOutcomes.Of(latestFirst.Select(c => c switch { 's' => Outcome.Succeeded, 'f' => Outcome.Failed, _ => Outcome.Skipped })).IsFlapping());
 
     [Fact]
-    public void Calls_no_job_healthy_that_cannot_run()
+    public void A_job_that_cannot_run_is_not_shown_as_healthy()
     {
         var name = JobId.Of("a");
         var job = new JobView(new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [], []);

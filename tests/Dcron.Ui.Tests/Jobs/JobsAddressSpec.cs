@@ -12,11 +12,11 @@ public sealed class JobsAddressSpec
     [InlineData("jobs?label=team%3Dbilling%3Deu&state=paused&outcome=failed&node=n%2F1")]
     [InlineData("jobs?sort=next&order=desc")]
     [InlineData("jobs?order=desc")]
-    public void Gives_back_the_address_that_was_read(string address) =>
+    public void Round_trips_a_URL(string address) =>
         Assert.Equal(address, JobsAddress.Of(JobsAddress.Read("https://example.org/cron/" + address)));
 
     [Fact]
-    public void Says_all_that_a_query_asks_for()
+    public void Round_trips_every_query_field()
     {
         var query = new JobQuery("back up", new JobLabel("team", "ops"), "running", "timedout", "n1", JobSort.Last, Descending: true);
 
@@ -26,6 +26,6 @@ public sealed class JobsAddressSpec
     [Theory]
     [InlineData("jobs?sort=colour&order=up&label=none&q=&other=1")]
     [InlineData("jobs?")]
-    public void Shows_all_jobs_where_the_address_says_nothing_that_is_understood(string address) =>
+    public void Ignores_invalid_and_unknown_parameters(string address) =>
         Assert.Equal(JobQuery.All, JobsAddress.Read("http://localhost/" + address));
 }

@@ -18,7 +18,7 @@ public sealed class LabelCountsSpec
     [InlineData(" RAR", 2, "rare=1 1")]
     [InlineData("=42", 2, "customer=42 2")]
     [InlineData("none", 2, "")]
-    public void Finds_those_with_a_text_and_of_many_those_that_most_jobs_have(string text, int most, string found) =>
+    public void Finds_matching_labels_and_prefers_the_most_common(string text, int most, string found) =>
         Assert.Equal(found, string.Join(", ", Counts.Find(text, most).Select(l => $"{l.Label} {l.Count}")));
 
     [Fact]
