@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Ui.Tests.Parts;
 
-/// <summary>The renderer here does not dispose the component, like that of a circuit whose browser is away.</summary>
+/// <summary>This renderer does not dispose the component, just like a circuit whose browser has disconnected.</summary>
 public sealed class LiveComponentSpec
 {
     [Theory]
