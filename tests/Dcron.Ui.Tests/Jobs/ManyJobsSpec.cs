@@ -27,7 +27,7 @@ public sealed class ManyJobsSpec
     }
 
     [Fact]
-    public async Task Tells_of_each_job_that_was_not_deleted_and_why()
+    public async Task Reports_each_job_that_was_not_deleted_with_the_reason()
     {
         var jobs = await PutAsync("a", "b", "c");
         await client.SendAsync(new JobCommand.Put(jobs[1].Definition with { Description = "edited" }), CancellationToken.None);
@@ -54,7 +54,7 @@ public sealed class ManyJobsSpec
     }
 
     [Fact]
-    public async Task Runs_each_job_once_under_one_name()
+    public async Task Runs_each_job_once_with_a_shared_execution_suffix()
     {
         await new JobService(client.Guarded(), client.Anybody()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Ended;
 
@@ -64,7 +64,7 @@ public sealed class ManyJobsSpec
     }
 
     [Fact]
-    public async Task Says_that_nobody_knows_where_no_scheduler_answers()
+    public async Task Reports_an_unknown_outcome_when_no_scheduler_responds()
     {
         var jobs = await PutAsync("a");
         client.Fault = new SchedulerUnavailableException("no scheduler within 10 s");
@@ -75,7 +75,7 @@ public sealed class ManyJobsSpec
     }
 
     [Fact]
-    public async Task Names_the_jobs_that_ran_after_a_deleted_one_and_stay()
+    public async Task Lists_the_dependent_jobs_that_a_deletion_orphans()
     {
         var load = (await PutAsync("load"))[0] with { Followers = [JobId.Of("stock"), JobId.Of("report")] };
         var report = (await PutAsync("report"))[0] with { Followers = [JobId.Of("mail")] };

@@ -10,7 +10,7 @@ public sealed class RestoringSpec
     private readonly FakeClient client = new();
 
     [Fact]
-    public async Task Undoes_a_deletion_and_tells_what_stays_gone()
+    public async Task Restores_deleted_jobs_and_reports_those_that_cannot_be_restored()
     {
         foreach (var name in new[] { "backup", "taken" }) await PutAsync(name, "0 3 * * *");
         var jobs = new List<JobView>();

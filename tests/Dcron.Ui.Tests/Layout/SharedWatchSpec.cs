@@ -7,7 +7,7 @@ namespace Dcron.Ui.Tests.Layout;
 public sealed class SharedWatchSpec
 {
     [Fact]
-    public async Task Begins_anew_after_a_fault()
+    public async Task Restarts_after_an_exception()
     {
         var clock = new FakeTimeProvider();
         using var watch = new Faulty(clock);

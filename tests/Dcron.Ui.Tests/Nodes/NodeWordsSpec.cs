@@ -9,7 +9,7 @@ public sealed class NodeWordsSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Calls_a_node_that_is_out_of_work_so_and_not_well()
+    public void Shows_a_drained_node_as_drained_rather_than_healthy()
     {
         var node = Node("n1") with { Drain = new Drain("n1", "new disk", "Ada", Noon) };
 

@@ -17,7 +17,7 @@ public sealed class NowViewSpec
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Shows_the_longest_running_first_and_what_should_have_started()
+    public void Lists_running_attempts_longest_first_and_overdue_attempts_as_waiting()
     {
         var view = View(
             Job("a", [], Attempt("a", AttemptState.Running, 5), Attempt("a", AttemptState.Armed, -10)),
@@ -30,7 +30,7 @@ public sealed class NowViewSpec
     }
 
     [Fact]
-    public void Names_each_job_once_by_its_next_due_time_and_counts_those_within_the_hour()
+    public void Lists_each_job_once_by_next_due_time_and_counts_the_next_hour()
     {
         var view = View(
             Job("a", [-1, 2, 4]), Job("b", [2, 3]), Job("late", [61]), Job("never", []),
@@ -44,7 +44,7 @@ public sealed class NowViewSpec
     }
 
     [Fact]
-    public void Shows_a_page_of_many()
+    public void Limits_long_lists_but_reports_their_totals()
     {
         var view = View([.. Enumerable.Range(0, 100).Select(i => Job("job-" + i, [i % 50 + 1], Attempt("job-" + i, AttemptState.Running, i)))]);
 
@@ -52,7 +52,7 @@ public sealed class NowViewSpec
     }
 
     [Fact]
-    public void Shows_what_a_deleted_job_still_runs()
+    public void Shows_running_executions_of_deleted_jobs()
     {
         var picture = JobReadModel.Of([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null,
             [Attempt("deleted", AttemptState.Running, 60)]);

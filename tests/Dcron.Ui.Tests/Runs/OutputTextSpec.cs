@@ -9,7 +9,7 @@ public sealed class OutputTextSpec
     private long offset;
 
     [Fact]
-    public void Counts_the_lines_that_there_are()
+    public void Counts_and_numbers_lines_across_partial_writes()
     {
         Write("one\n");
         Assert.Equal("1 line", text.Count);
@@ -22,7 +22,7 @@ public sealed class OutputTextSpec
     }
 
     [Fact]
-    public void Tells_about_how_many_lines_there_are_where_the_middle_is_not_kept()
+    public void Estimates_the_line_count_when_the_middle_is_truncated()
     {
         var lines = Enumerable.Range(1, 20_000).Select(i => $"line {i:00000} of many\n").Append("fatal: no space left\n").ToList();
         Write(string.Concat(lines.Take(1500)));
@@ -34,7 +34,7 @@ public sealed class OutputTextSpec
     }
 
     [Fact]
-    public void Numbers_no_line_after_some_that_nobody_counted()
+    public void Omits_line_numbers_after_a_truncated_section()
     {
         Write("one\ntw");
         Write("last\n", skipped: 4_200_000);
@@ -44,7 +44,7 @@ public sealed class OutputTextSpec
     }
 
     [Fact]
-    public void Says_that_the_first_of_endless_lines_are_forgotten()
+    public void Reports_that_the_oldest_lines_were_dropped()
     {
         for (var i = 0; i < 100; i++) Write(string.Concat(Enumerable.Range((i * 300) + 1, 300).Select(n => n + "\n")));
 

@@ -14,7 +14,7 @@ public sealed class RunBadgeSpec
     [InlineData(AttemptState.Running)]
     [InlineData(AttemptState.Armed)]
     [InlineData(AttemptState.Revoking)]
-    public async Task An_awaited_attempt_is_shown_as_such_in_every_state(AttemptState state)
+    public async Task Shows_awaiting_its_node_regardless_of_attempt_state(AttemptState state)
     {
         var id = ExecutionId.Parse("backup.20261124T120000Z");
         var attempt = new AttemptView(new AttemptId(id, "n1", 1), state, id.Due, null, null) { AwaitedUntil = id.Due.AddMinutes(1) };
