@@ -18,6 +18,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs?q=now-behind");
         await page.UntilSaysAsync("team=now");
         await page.MoveAsync("", "Next runs");
+        await UntilOverviewHasFocusAsync();
         await page.ChooseLabelAsync("team=now");
         await page.UntilSaysAsync("No jobs are failing");
         foreach (var job in new[] { "now-slow", "now-broken" }) (await node.Http.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode().Dispose();
@@ -28,6 +29,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await problem.Locator("h3 a").PressAsync("Enter");
         await page.UntilAtAsync("executions/now-broken.*?label=team%3Dnow");
         await page.Named(AriaRole.Link, "Dcron overview").ClickAsync();
+        await UntilOverviewHasFocusAsync();
 
         await PressTwiceAsync("Kill now-slow", "Kill");
         await page.UntilSaysAsync("No jobs are running");
@@ -39,6 +41,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).ToContainTextAsync("now-broken failed");
         await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).Not.ToContainTextAsync("import-orders");
         await page.Page.GoBackAsync();
+        await UntilOverviewHasFocusAsync();
         await File.WriteAllTextAsync(repaired, "");
         await PressTwiceAsync("Rerun now-broken", "Rerun");
         await page.UntilSaysAsync("No jobs are failing");
@@ -50,6 +53,9 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await Assertions.Expect(page.Page.Locator(".run-table tr", new PageLocatorOptions { HasText = "now-behind" }).First).ToContainTextAsync("Succeeded");
         foreach (var silence in (await node.GetAsync("/api/silences")).GetProperty("items").EnumerateArray())
             (await node.Http.DeleteAsync($"/api/silences/{silence.GetProperty("id")}")).Dispose();
+
+        // A navigation focuses the heading a moment after the page appears, which would take the key press from a button.
+        Task UntilOverviewHasFocusAsync() => Assertions.Expect(page.Page.Locator("h1:focus")).ToHaveTextAsync("Overview");
 
         async Task PressTwiceAsync(string first, string second)
         {
