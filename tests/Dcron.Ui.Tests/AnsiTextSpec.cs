@@ -14,6 +14,7 @@ public sealed class AnsiTextSpec
     [InlineData("\e[41;97mwhite on red", "<ansi-bright-white on-red>white on red")]
     [InlineData("10 %\r50 %\r100 %", "100 %")]
     [InlineData("\e]0;a title\aafter it", "after it")]
+    [InlineData("\e]8;;https://example.org\e\\a link\e]8;;\e\\ after it", "a link after it")]
     [InlineData("\e[2K\e[1Gline", "line")]
     [InlineData("\e[1mbold\e(B\e[m", "<bold>bold")]
     [InlineData("<b>&amp;</b>", "<b>&amp;</b>")]

@@ -23,6 +23,7 @@ internal sealed partial class ExecutorActor
         Order.Disarm x => $"disarm {x.Attempt}",
         Order.Kill x => $"kill {x.Attempt}",
         Order.Acknowledge x => $"acknowledge {x.Attempt}",
-        _ => throw new InvalidOperationException($"Unknown order {order.GetType().Name}."),
+        Order.CutOff x => $"cut off {x.Attempt}",
+        _ => order.GetType().Name,
     };
 }

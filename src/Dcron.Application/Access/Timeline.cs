@@ -59,7 +59,7 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     private async Task<CalendarCatalogue> CalendarsAsync(DateTimeOffset now, CancellationToken cancel)
     {
         var before = calendars;
-        if (now - before.At < KeepCalendars) return before.All;
+        if (now >= before.At && now - before.At < KeepCalendars) return before.All;
         try
         {
             var found = new List<CalendarDefinition>();

@@ -48,7 +48,7 @@ public static class ShellWords
                 // The 2 in "2>" is part of the redirection, so drop it too.
                 if (c == '>' && word?.ToString().All(char.IsAsciiDigit) == true) word = null;
             }
-            else if (c == '`' || (c == '(' && word is not null && word[^1] == '$'))
+            else if (c == '`' || (c == '(' && word is { Length: > 0 } && word[^1] == '$'))
             {
                 (word ??= new StringBuilder()).Append(c);
                 substitution = c == '`' ? '`' : ')';

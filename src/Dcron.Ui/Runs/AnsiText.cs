@@ -38,7 +38,11 @@ internal sealed class AnsiText
             // Nodes replace control characters with Unicode control pictures to keep output printable. Convert them back.
             var c = written is >= '\u2400' and <= '\u241f' ? (char)(written - '\u2400') : written;
             if (inSequence) Continue(c);
-            else if (c == '\e') (inSequence, _) = (true, sequence.Clear());
+            else if (c == '\e')
+            {
+                inSequence = true;
+                sequence.Clear();
+            }
             else if (c == '\n') EndLine();
             else if (c == '\r') returned = true;
             else if (c == '\t' || !char.IsControl(c)) Put(c);
@@ -78,13 +82,14 @@ internal sealed class AnsiText
 
     private AnsiLine Current() => new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
 
-    // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text BEL" (OSC) sets window titles, and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single character.
+    // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text" (OSC) sets titles and links and ends with BEL or "ESC \", and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single character.
     private void Continue(char c)
     {
         sequence.Append(c);
         if (sequence[0] == '[' && (sequence.Length == 1 || c is < '@' or > '~')) return;
         if (sequence[0] is '(' or ')' && sequence.Length == 1) return;
-        if (sequence[0] == ']' && c != '\a' && sequence.Length < 1000) return;
+        var isTerminator = c == '\a' || (c == '\\' && sequence is [.., '\e', _]);
+        if (sequence[0] == ']' && !isTerminator && sequence.Length < 1000) return;
         inSequence = false;
         if (sequence[0] != '[' || c != 'm') return;
         if (text.Length > 0) spans.Add(new AnsiSpan(style.Classes, text.ToString()));

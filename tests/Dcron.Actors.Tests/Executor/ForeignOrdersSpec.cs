@@ -39,6 +39,11 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
             return Task.CompletedTask;
         });
 
+        await EventFilter.Info(contains: $"cut off {Attempt}, SyncCrontabs.").ExpectOneAsync(() =>
+        {
+            executor.Tell(new OrderBatch(1, Old, 2, [new Order.CutOff(Attempt), new Order.SyncCrontabs()]), TestActor);
+            return Task.CompletedTask;
+        });
         await ExpectNoMsgAsync(TimeSpan.Zero);
     }
 

@@ -178,7 +178,8 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
 
         partition.Tell(new NodeGone(N1.Incarnation, Due.AddMilliseconds(-1)));
 
-        Assert.Equal((AttemptOf("a", "n2"), armed.StartAt), ((await OrderAsync<Order.Arm>(Link2)).Attempt.Id, armed.StartAt));
+        var moved = (await OrderAsync<Order.Arm>(Link2)).Attempt;
+        Assert.Equal((AttemptOf("a", "n2"), armed.StartAt), (moved.Id, moved.StartAt));
     }
 
     [Fact]

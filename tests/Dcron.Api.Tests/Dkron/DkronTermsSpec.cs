@@ -119,6 +119,7 @@ public sealed class DkronTermsSpec
     [InlineData("echo 'a")]
     [InlineData("echo \\")]
     [InlineData("echo (date)")]
+    [InlineData("echo \"\"(")]
     [InlineData("echo $(date")]
     [InlineData("echo `date")]
     public void Refuses_a_command_that_cannot_be_split(string line) => Assert.Throws<FormatException>(() => ShellWords.Split(line, out _));

@@ -52,7 +52,7 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
             case < 25: await SendAsync(HttpMethod.Delete, $"/api/jobs/{job}"); break;
             case < 29: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/pause"); break;
             case < 32: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/resume"); break;
-            case < 37: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/runs"); break;
+            case < 37: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/run"); break;
             case < 39:
                 story.Add("the scheduler dies");
                 InProcessNode.StrikeScheduler(node.Process);
