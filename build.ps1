@@ -1,5 +1,6 @@
-# The one entry to building Dcron: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps. The work is done by dotnet; build.sh has the same verbs.
-# No param(): PowerShell would take options such as -v for its own.
+# Build entry point: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps.
+# It wraps dotnet. build.sh has the same verbs.
+# No param() block: PowerShell would consume options such as -v itself.
 $Verb = if ($args) { $args[0] } else { '' }
 $Rest = @($args | Select-Object -Skip 1)
 $ErrorActionPreference = 'Stop'
@@ -7,7 +8,7 @@ $Usage = 'usage: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pa
 
 function Assert-Done { if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE } }
 
-# The compiler and the tests run briefly on few cores. Profiling, spinning and mapping new code twice cost them more than they gain.
+# The compiler and the tests are short-lived and run on few cores, so PGO, spin-waiting and W^X slow them down.
 function Set-RuntimeTuning {
     $env:DOTNET_TieredPGO = 0
     $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = 0
@@ -25,7 +26,7 @@ $BuildOptions = '--configuration', 'Release', '-p:Checks=false'
 
 $Node = 'src/Dcron.Node/bin/Release/net10.0/dcrond.dll'
 
-# MSBuild needs five seconds to find out that nothing has changed.
+# A timestamp check, because a no-op MSBuild run takes five seconds.
 function Test-Built {
     if (-not ((Test-Path $Node) -and (Test-Path artifacts/built))) { return $false }
     $built = (Get-Item artifacts/built).LastWriteTimeUtc
@@ -50,7 +51,7 @@ function Run {
     exit $LASTEXITCODE
 }
 
-# Dcron.Suite builds and runs the tests. It has an output directory of its own, because it builds the solution that it is part of.
+# Dcron.Suite builds and runs the tests. It needs a separate output directory, because it rebuilds its own solution.
 function Test {
     if ("$Rest" -cin 'vm', 'platforms', 'cron', 'kubernetes') { Test-OnLinux }
     Set-RuntimeTuning
@@ -71,7 +72,7 @@ function Ci { $Rest = @('all'); Test }
 
 function Explore { $Rest = @('explore') + $Rest; Test }
 
-# It needs signals, /proc and network namespaces.
+# Chaos tests need signals, /proc and network namespaces.
 function Chaos {
     if (-not $IsLinux) { Write-Warning 'chaos runs on Linux only'; exit 2 }
     bash ./build.sh chaos @Rest
@@ -114,7 +115,7 @@ function Deps {
     if ($missing) { Write-Warning "please install, for the tests that need them: $($missing -join ', ')" }
 }
 
-# A script runs within the session of whoever calls it, who is to keep their folder and their variables.
+# A script runs in the caller's session, so restore the working directory and environment variables afterwards.
 $before = [Environment]::GetEnvironmentVariables()
 Push-Location -LiteralPath $PSScriptRoot
 try {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The one entry to building Dcron: ./build.sh run|test|explore|chaos|takeover|ci|bench|publish|pack|deps. The work is done by dotnet; build.ps1 has the same verbs.
+# Build entry point: ./build.sh run|test|explore|chaos|takeover|ci|bench|publish|pack|deps.
+# It wraps dotnet. build.ps1 has the same verbs.
 set -euo pipefail
 cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -29,7 +30,7 @@ usage: ./build.sh VERB [arguments]
 USAGE
 }
 
-# The compiler and the tests run briefly on few cores. Profiling, spinning and mapping new code twice cost them more than they gain.
+# The compiler and the tests are short-lived and run on few cores, so PGO, spin-waiting and W^X slow them down.
 tune_runtime() {
   export DOTNET_TieredPGO=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0
 }
@@ -39,7 +40,7 @@ build_options=(--configuration Release -p:Checks=false)
 
 node=src/Dcron.Node/bin/Release/net10.0/dcrond.dll
 
-# MSBuild needs five seconds to find out that nothing has changed.
+# A timestamp check, because a no-op MSBuild run takes five seconds.
 is_built() {
   [[ -e $node && -e artifacts/built ]] &&
     [[ -z $(find src hocon Directory.*.props global.json \( -name bin -o -name obj \) -prune -o -newer artifacts/built -print) ]]
@@ -56,7 +57,7 @@ do_run() {
     --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab "$@"
 }
 
-# Dcron.Suite builds and runs the tests. It has an output directory of its own, because it builds the solution that it is part of.
+# Dcron.Suite builds and runs the tests. It needs a separate output directory, because it rebuilds its own solution.
 do_test() {
   case "$*" in vm | platforms | cron | kubernetes) exec bash "tests/$1/run.sh" ;; esac
   tune_runtime

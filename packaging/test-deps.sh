@@ -1,13 +1,13 @@
-# Sourced by build.sh: installs what the system tests need and is missing. Quiet when nothing is.
+# Sourced by build.sh: installs missing dependencies of the system tests. Prints nothing if all are present.
 # Arguments: parts of test project names, or chaos, bench, vm, platforms or cron-suite. Without any: all test projects, chaos and bench.
-# Debian and what descends from it; elsewhere it says what to install.
+# Installs only on Debian and its derivatives. On other systems, it prints what to install.
 
 chosen=("$@")
 
 # Downloads that do not depend on the clone. TestCache.cs names the same directory.
 cache=${DCRON_TEST_CACHE:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/dcron-tests}
 
-# Whether one of these projects is to be tested.
+# True if any of the given projects is selected for testing.
 wanted() {
   local project part
   for project; do
@@ -28,7 +28,7 @@ missing_packages() {
     compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || echo postgresql
   fi
   if wanted Dcron.System.Tests chaos cron-suite; then
-    # The chaos program goes without these, with fewer faults.
+    # Optional for the chaos program, which injects fewer kinds of fault without them.
     [[ -x /usr/sbin/ip || -x /sbin/ip || -x /bin/ip ]] || echo iproute2
     [[ -x /usr/sbin/nft || -x /sbin/nft ]] || echo nftables
     compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || echo libfaketime
@@ -58,7 +58,7 @@ missing_packages() {
     [[ $(uname -m) != x86_64 ]] || command -v wine >/dev/null || printf '%s\n' wine wine64
   fi
   if wanted Dcron.Runners.Tests platforms; then
-    # The headers of both C libraries of Linux.
+    # The headers of musl and glibc.
     command -v musl-gcc >/dev/null || echo musl-tools
     [[ -e /usr/include/spawn.h ]] || echo libc6-dev
   fi
@@ -99,8 +99,9 @@ install_packages() {
     echo "build.sh deps: apt-get could not install ${packages[*]}; the tests that need them will fail" >&2
 }
 
-# The tests start their own servers, so the packages must start no service and create no PostgreSQL cluster. The two files that say so are
-# removed on exit. If SIGKILL leaves the policy behind, it blocks nothing: it applies only to processes that have this variable.
+# The tests start their own servers, so the packages must not start services or create a PostgreSQL cluster. The two
+# files that prevent this are removed on exit. If SIGKILL leaves the policy file behind, it is harmless: it applies only
+# to processes that have DCRON_TEST_INSTALL set.
 install_without_starting() (
   policy=/usr/sbin/policy-rc.d postgres=/etc/postgresql-common/createcluster.d/dcron-tests.conf
   trap 'as_root rm -f "$postgres"; if grep -qs DCRON_TEST_INSTALL "$policy"; then as_root rm -f "$policy"; fi' EXIT
@@ -157,6 +158,6 @@ if wanted Dcron.System.Tests platforms; then fetch_powershell; fi
 if wanted Dcron.System.Tests; then
   fetch_crontabs
   fetch_postfix
-  # The tests that need it try again, and say why it fails.
+  # Ignore a failure here: the tests that need the archive retry and report the error.
   bash tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh &>/dev/null || true
 fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# base.sh FOLDER: writes FOLDER/base.tar, the lower layer of the image: what the runtime needs, and what shell jobs expect.
-# It is made of the packages that this machine's apt offers. They are unpacked and not installed, which takes neither root nor a daemon.
+# base.sh DIRECTORY: writes DIRECTORY/base.tar, the image's base layer with the runtime's dependencies and common shell
+# tools. It uses this machine's apt sources. Packages are unpacked, not installed, so it needs no root or daemon.
 set -euo pipefail
 umask 022
 cd "$1"
@@ -11,7 +11,7 @@ touch status
 apt=(apt-get -qq -o "Dir::State::status=$PWD/status" -o "Dir::State::extended_states=$PWD/marks" -o "Dir::Cache=$PWD" -o "Dir::Cache::archives=$PWD/debs"
   -o Debug::NoLocking=true -o Acquire::Retries=3 -o "APT::Sandbox::User=$(id -un)")
 download() { "${apt[@]}" install --download-only --no-install-recommends "${packages[@]}"; }
-# The machine's lists may be old or missing, and are not ours to renew.
+# The machine's package lists may be stale or missing. Fetch a private copy instead of updating them.
 if ! download 2>/dev/null; then
   apt+=(-o "Dir::State::lists=$PWD/lists")
   "${apt[@]}" update || true
@@ -21,14 +21,14 @@ fi
 for folder in bin sbin lib lib64; do ln -s "usr/$folder" "root/$folder"; done
 for deb in debs/*.deb; do
   name=$(basename "${deb%%_*}")
-  # Only the scripts of packages need these.
+  # Only maintainer scripts need these packages.
   case $name in debconf | dpkg | perl* | libperl* | usrmerge) continue ;; esac
   dpkg-deb --fsys-tarfile "$deb" | tar -xp -C root --no-same-owner --keep-directory-symlink --exclude=./usr/share/{man,info,locale}
-  # Where scanners look for what an image without dpkg holds.
+  # Image scanners look here for the package list of an image without dpkg.
   dpkg-deb --field "$deb" >"root/var/lib/dpkg/status.d/$name"
 done
 
-# What those scripts would have done.
+# Do the setup that the maintainer scripts would have done.
 cd root
 { cat usr/share/base-passwd/passwd.master; echo 'dcron:*:10001:10001:Dcron:/var/lib/dcron:/usr/sbin/nologin'; } >etc/passwd
 { cat usr/share/base-passwd/group.master; echo 'dcron:*:10001:'; } >etc/group
@@ -38,6 +38,6 @@ ln -s mawk usr/bin/awk
 ln -s /usr/share/zoneinfo/Etc/UTC etc/localtime
 find usr/share/doc -type f ! -name copyright -delete
 find . -type f -perm /6000 -exec chmod ug-s {} +
-# Whoever the container runs as can write here.
+# Writable for any user that the container runs as.
 install -d -m 1777 var/lib/dcron
 tar -cf ../base.tar --sort=name --owner=0 --group=0 --numeric-owner .

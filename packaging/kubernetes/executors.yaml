@@ -46,7 +46,7 @@ spec:
               value: localhost
             - name: DCRON__TRUST__CERTIFICATE
               value: /etc/dcron-trust/dcron-executor.pem
-            # For each job. Keep it below the container's limit, at which the kernel kills the node and all its jobs.
+            # Per-job limit. Keep it below the container's limit, where the kernel kills the node and all its jobs.
             - name: DCRON__EXECUTOR__LIMITS__MEMORY
               value: 1536MiB
           ports:

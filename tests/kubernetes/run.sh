@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# ./build.sh test kubernetes: applies the manifests, as the manual says, to a real API server with its controllers. It has no kubelet, so no
-# container runs: this script marks a pod ready when its probe first could. All servers are in a network namespace of their own.
+# ./build.sh test kubernetes: applies the manifests to a real API server with its controllers, following the manual.
+# There is no kubelet, so no container runs: this script marks a pod ready at the earliest time that its probe could
+# pass. All servers run in a private network namespace.
 # Needs etcd, kube-apiserver, kube-controller-manager, kubectl, jq and openssl in PATH. DCRON_PUBLISHED names a directory that holds a build.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -55,7 +56,8 @@ start_control_plane() {
   kube-controller-manager --kubeconfig=kubeconfig --leader-elect=false --secure-port=0 &>controllers.log &
 }
 
-# The node is taken to be ready at once, which is the fastest that a rollout can go. Each pod's creation time goes to the file created.
+# Assumes that a node is ready immediately, which gives the fastest possible rollout. Appends each pod's creation time
+# to the file 'created'.
 act_as_kubelet() {
   local pod created
   while sleep 1; do
@@ -69,7 +71,7 @@ act_as_kubelet() {
   done
 }
 
-# The manual's commands up to the one that waits. Under the standard restricted, a pod that violates it is not created.
+# Runs the manual's commands up to the one that waits. The 'restricted' Pod Security Standard rejects violating pods.
 applies() {
   sed -n '/^dcrond certify certificates dcron-scheduler-0/,/^kubectl apply/p' "$manual" |
     sed '/^kubectl create namespace/a kubectl label namespace dcron pod-security.kubernetes.io/enforce=restricted' | bash -e

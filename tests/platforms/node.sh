@@ -14,13 +14,13 @@ mkdir "$root/tmp/binfmt"
 mount -t binfmt_misc binfmt "$root/tmp/binfmt"
 cat /usr/lib/binfmt.d/qemu-aarch64.conf >"$root/tmp/binfmt/register"
 
-# These runtime settings spare the emulator, for which mapping and recompiling code is very slow.
+# These runtime settings avoid remapping and recompiling code, which is very slow under emulation.
 inside=(env -i PATH=/opt:/usr/sbin:/usr/bin:/bin HOME=/tmp QEMU_CPU=cortex-a72 DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0
   DOTNET_TC_CallCountingDelayMs=FFFFF DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 chroot "$root")
 
 api() { curl --silent --show-error --fail-with-body --noproxy '*' --max-time 60 "${@:2}" "http://127.0.0.1:8080/$1"; }
 
-# until_true COMMAND...: for as long as the node lives. run.sh limits the time.
+# until_true COMMAND...: retries while the node is alive. run.sh enforces the timeout.
 until_true() {
   until "$@" >/dev/null 2>&1; do
     kill -0 "$node"

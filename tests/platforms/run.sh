@@ -51,7 +51,7 @@ check() {
   fi
 }
 
-# What a Mac is sure to have. The programs are still GNU's, so their options are not checked.
+# Limits PATH to programs that every Mac has. They are still the GNU versions, so their options are not checked.
 check_minimal_path() {
   local bin=$work/bin program
   rm -rf "$bin" && mkdir -p "$bin"

@@ -35,7 +35,7 @@ add_apphost() {
   printf '%s\0' "${1##*/}" | dd of="$exe" bs=1 seek="$(grep -abo "$placeholder" "$exe" | cut -d: -f1)" conv=notrunc status=none
 }
 
-# Its package expects the runtime for desktops, whose libraries its build for Unix includes.
+# PowerShell's Windows build expects the desktop runtime, so take those libraries from its Unix build.
 install_powershell() {
   local own source
   own=$(dirname "$(find "$cache/powershell" -name pwsh.exe)")
@@ -65,7 +65,7 @@ runs_the_examples() {
   done
 }
 
-# Wine cannot create elliptic-curve keys. A test that fails for that reason is counted as not possible, and any other failure is a fault.
+# Wine cannot create elliptic-curve keys. Test failures for that reason are tolerated; any other fails the check.
 passes() {
   local program=tests/$1/bin/Release/net10.0/$1 results=$work/$1.xml failures keyless
   add_apphost "$program.dll"

@@ -60,7 +60,7 @@ ticks_go_on() { ready && until_true ticks_reach $(($(wc -l </share/ticks) + 10))
 
 no_tick_twice() { ! sort /share/ticks | uniq --repeated | grep .; }
 
-# From the first start to the last, each second has an entry with a final state, and each success has left its line.
+# Every second between the first and last start has an entry with a final state, and each success wrote its line.
 every_tick_is_accounted_for() {
   local first last
   first=$(sort /share/ticks | head -n 1) last=$(sort /share/ticks | tail -n 1)
@@ -110,7 +110,8 @@ reloads() {
 # The daemon writes to the job's output pipe, so it would die of SIGPIPE without its shim.
 daemon_lives() { rm -f /tmp/daemon.alive && until_true test -e /tmp/daemon.alive && rm /tmp/daemon.alive && until_true test -e /tmp/daemon.alive; }
 
-# A unit that stops just before the node tells the job of the shutdown. The job then needs 10 s, which it gets only if the node drains.
+# A unit that stops just before the node signals the shutdown to the job. The job then needs 10 s, which it gets only if
+# the node drains.
 starts_job_for_shutdown() {
   systemd-run --quiet --property After=dcrond.service --property RemainAfterExit=yes \
     --property "ExecStop=/bin/touch /tmp/reboot.stopping" true &&
@@ -178,7 +179,7 @@ phase_survival() {
   check 'the job ends with its exit code and output, within its limits' has_true_result long
   check 'the daemon survives the upgrade and the crash' daemon_lives
 
-  # Starts are noted outside the guest's disk, which loses its cache in the power cut.
+  # Starts are recorded outside the guest's disk, which loses its cache in the power cut.
   install --mode 666 /dev/null /share/ticks
   put_job tick 'echo $DCRON_DUE_TIME >>/share/ticks' 'schedule: "* * * * * *"'
   check 'a job runs each second' ticks_go_on

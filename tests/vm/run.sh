@@ -24,7 +24,7 @@ finish() {
 
 # Prints new results until the guest powers off or asks for the power cut.
 boot() {
-  # These runtime settings spare the emulator, for which mapping and recompiling code is very slow.
+  # These runtime settings avoid remapping and recompiling code, which is very slow under emulation.
   local spare=(EnableWriteXorExecute=0 TieredPGO=0 ThreadPool_UnfairSemaphoreSpinLimit=0 TC_CallCountingDelayMs=FFFFF)
   local deadline=$((SECONDS + 1800))
   qemu-system-x86_64 -accel tcg,thread=multi -cpu Nehalem -smp 2 -m 2048 -nodefaults -nic none -display none -no-reboot \

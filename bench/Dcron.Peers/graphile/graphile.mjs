@@ -1,5 +1,6 @@
-// Graphile Worker under the load of ./build.sh bench peers. It answers the line "calls PERIOD FILE" when it runs the calls in that file.
-// Its own cron has no seconds, so each run is enqueued ahead of its due time, as Dcron arms its runs.
+// Runs Graphile Worker for ./build.sh bench peers. Reads the line "calls PERIOD FILE", and replies once it has begun to
+// schedule the calls in that file. Graphile's cron has no seconds field, so each run is enqueued ahead of its due time,
+// just as Dcron arms its runs.
 import { readFileSync } from "node:fs";
 import { Agent, get } from "node:http";
 import { createInterface } from "node:readline";

@@ -1,4 +1,4 @@
-// Starts the pages, and starts them again whenever the node has been away: what is shown is in the address, so nothing is lost.
+// Starts Blazor, and reconnects or reloads after a lost connection. The view state is in the URL, so nothing is lost.
 (function () {
   const again = () => fetch(location.href, { cache: 'no-store' }).then(r => { if (r.status < 500) dcron.reload(); else setTimeout(again, 1000); }, () => setTimeout(again, 1000));
   const note = document.getElementById('away');
@@ -13,11 +13,11 @@
           for (let tries = 0; away; tries++) {
             await new Promise(next => setTimeout(next, Math.min(250 * 2 ** tries, 2000)));
             try {
-              // False: the node answers and knows nothing of this page any more, since it was started anew.
+              // False means that the node responds but no longer has this page's circuit, because it restarted.
               if (await Blazor.reconnect() === false) return again();
               return;
             } catch {
-              // Not there yet; or it is, and wants a sign-in since the session has ended meanwhile.
+              // Either the node is still down, or the session has expired and it redirects to the sign-in page.
               const page = await fetch(location.href, { cache: 'no-store', redirect: 'manual' }).catch(() => null);
               if (page?.type === 'opaqueredirect') return dcron.reload();
             }

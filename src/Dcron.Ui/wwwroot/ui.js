@@ -1,5 +1,5 @@
-// Runs before anything is painted. Tells the server, by cookies, in which colours and in which time zone to draw: the first visit, and a
-// changed system setting, cost one reload of a page that nobody has seen yet.
+// Runs before the first paint. Sends the theme and time zone to the server in cookies. The first visit, or a changed
+// system setting, causes one reload before the page is shown.
 (function () {
   const cookies = () => Object.fromEntries(document.cookie.split('; ').map(c => c.split('=')));
   const path = document.baseURI ? new URL(document.baseURI).pathname : '/';
@@ -24,11 +24,11 @@
     location.reload();
   }
 
-  // Bookmarks of Dkron's own pages.
+  // Redirect bookmarks of Dkron's UI.
   const old = /^#\/jobs(\/[^/?]+)?/.exec(location.hash);
   if (old) location.replace(path + 'jobs' + (old[1] || ''));
 
-  // What somebody is writing is not in the address: the page asks for it when it is there again, whoever loads it anew.
+  // Drafts are not in the URL, so save them in session storage. The page restores them after any kind of reload.
   const keptAs = what => what + location.pathname + location.search;
   function keep() {
     for (const written of document.querySelectorAll('[data-kept]'))
@@ -37,7 +37,8 @@
   }
   addEventListener('pagehide', keep);
 
-  // Who signs out leaves no draft to the next one, and is on the way to the sign-in already when the page is told.
+  // Signing out deletes drafts, so that the next user cannot see them. It also suppresses the reload in ended(),
+  // because the browser is already navigating to the sign-in page.
   let leaving = false;
   document.addEventListener('submit', e => {
     leaving = e.target.matches('[action=sign-out]');
@@ -49,7 +50,8 @@
     location.reload();
   }
 
-  // How far down each page of the history was. The one that somebody goes back to is drawn first, and grows for a while until it is as long as it was.
+  // The scroll position of each history entry. After back navigation, the page needs some time to grow to its former
+  // height, so restoring the position is retried.
   const places = JSON.parse(sessionStorage.getItem('dcron-places') || '{}');
   const entry = () => history.state?._index ?? 0;
   let goal = null;
@@ -57,7 +59,7 @@
   addEventListener('scroll', () => { if (goal === null) places[entry()] = Math.round(scrollY); }, { passive: true });
   addEventListener('popstate', () => { goal = places[entry()] || null; });
   for (const moved of ['wheel', 'touchmove', 'keydown', 'pointerdown']) addEventListener(moved, stay, { passive: true });
-  // The headline gets the focus as soon as another page is there.
+  // The heading gets the focus as soon as the new page is rendered.
   document.addEventListener('focusin', e => {
     if (goal === null || e.target.tagName !== 'H1') return;
     const until = Date.now() + 3000;
@@ -71,24 +73,24 @@
 
   window.dcron = {
     reload,
-    // The sign-in is over, and the page is about to be emptied.
+    // Called when the session has ended, before the page is cleared.
     ended() { if (!leaving) { keep(); reload(); } },
-    // What the theme comes to now.
+    // Saves the choice, and returns whether the effective theme is dark.
     theme(choice) { set('dcron-theme', choice); return tell().dark === '1'; },
     zone(choice) { set('dcron-zone-chosen', choice); sessionStorage.removeItem('dcron-told'); tell(); reload(); },
     name(text) { set('dcron-name', text); reload(); },
     paint(dark) { document.body.className = dark ? 'dark' : 'light'; },
     watch(page) { system.addEventListener('change', () => page.invokeMethodAsync('SystemThemeChanged', tell().dark === '1')); },
-    // From now on the page answers to clicks and keys.
+    // Called once the page is interactive.
     keys(page) { pages.keys = page; html.dataset.live = ''; },
-    // What somebody was writing when the page was loaded again: given back once.
+    // Returns the draft that was saved before a reload, and deletes it.
     kept(what) {
       const text = sessionStorage.getItem(keptAs(what));
       sessionStorage.removeItem(keptAs(what));
       return text && JSON.parse(text);
     },
     copy(text) { return navigator.clipboard ? navigator.clipboard.writeText(text) : Promise.reject(); },
-    // Unless somebody reads further up.
+    // Does not scroll if the user has scrolled up, unless 'always' is set.
     scrollToEnd(element, always) {
       if (element.isAway === undefined) {
         const look = () => setTimeout(() => { element.isAway = !dcron.atEnd(element); }, 80);
@@ -110,7 +112,8 @@
 
   document.addEventListener('click', e => { if (e.target.closest('a.skip:not(.badge)')) setTimeout(() => document.getElementById('main').focus()); });
 
-  // The label in the address applies to every page, so links carry it along. A link with a label of its own replaces it, and an empty one ends it.
+  // The label filter in the URL applies to every page, so links inherit it. A link's own label replaces the filter, and
+  // an empty label clears it.
   document.addEventListener('click', e => {
     const link = e.target.closest('a[href]:not([download], [target])');
     if (link?.origin !== location.origin) return;
@@ -122,8 +125,9 @@
     setTimeout(() => link.setAttribute('href', written));
   }, true);
 
-  // A dialog, or its [autofocus] element, gets the focus as it appears, and the opener gets it back. The node could move it only round trips
-  // later, and would take it from a field or button that the user has chosen by then.
+  // Focus a dialog, or its [autofocus] element, when it opens, and return the focus to the opener when it closes. The
+  // server could do this only after round trips, and would steal the focus from a control that the user has chosen
+  // since.
   const dialogs = document.getElementsByClassName('mud-dialog');
   const openers = new Map();
   const focusedOnce = new WeakSet();
@@ -150,7 +154,7 @@
     days[days.indexOf(e.target) + daysOfKey[e.key]]?.focus();
   });
 
-  // Keys for the whole UI: `/` and `?`, and `g` followed by a letter. Not while somebody types.
+  // Global shortcuts: `/`, `?`, and `g` followed by a letter. Disabled while the user types in a field.
   const pages = {};
   let after = 0;
   document.addEventListener('keydown', e => {

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# sandbox.sh FOLDER FILL PROGRAM...: runs PROGRAM as process 1 of a machine of its own, with no network but its loopback.
-# Its root is a file system in memory over the empty FOLDER, which the shell command FILL fills. No mount is seen outside, and all ends with PROGRAM.
+# sandbox.sh DIRECTORY FILL PROGRAM...: runs PROGRAM as PID 1 in isolated namespaces, with only a loopback network. Its
+# root is a tmpfs on the empty DIRECTORY, populated by the shell command FILL. Mounts are not visible outside, and all
+# processes exit with PROGRAM.
 set -euo pipefail
 
 if (($$ != 1)); then
-  # For a systemd to have to itself.
+  # Create a dedicated cgroup for a systemd in the sandbox.
   groups=$(findmnt -fnt cgroup2 -o TARGET)
   group=$(mktemp -d "$groups$(sed -n 's/^0:://p' /proc/self/cgroup)/dcron-test.XXXXXX")
   trap 'find "$group" -depth -type d -exec rmdir {} + || true' EXIT

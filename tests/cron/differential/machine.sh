@@ -35,7 +35,7 @@ case $daemon in
   ubuntu) program=("${node[@]}" --set dcron.crontabs.flavor=ubuntu) ;;
 esac
 
-# What systemd gives a service.
+# The defaults of a systemd service.
 ulimit -S -n 1024
 umask 022
 cd /

@@ -1,4 +1,4 @@
-# Sourced by machine.sh: replaces cron or cronie from the archive, and gives it back.
+# Sourced by machine.sh: replaces cron or cronie with Dcron from the archive, then restores it.
 
 snapshot() { find /etc/systemd/system /opt /usr/local -printf '%p %y %l\n' | sort; }
 

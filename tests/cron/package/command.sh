@@ -1,7 +1,7 @@
 # Checks of the crontab command.
 
-# Prints what each case writes and how it ends. The documented differences are left out: the option list of the usage, and the line
-# number and explanation of a syntax error.
+# Prints each case's output and exit code. Omits the documented differences: the option list in the usage text, and the
+# line number and explanation of a syntax error.
 transcript() {
   local user command
   # cron notices an edit only by the file's time, in seconds.

@@ -26,7 +26,7 @@ until_true() {
 # as USER COMMAND
 as() { runuser --user "$1" -- bash -c "cd; $2"; }
 
-# What a reboot does to the node. test vm does a real one.
+# Simulates a reboot for the node. 'test vm' does a real one.
 starts_as_after_a_boot() { systemctl stop dcrond network-online.target && rm /run/crond.* && timeout 100 systemctl start multi-user.target; }
 
 systemctl start systemd-journald
